@@ -25,8 +25,14 @@ public interface BlockStorage {
   /** Makes all deletions so far durable. */
   void sync();
 
-  /** Visits the blocks; those that come, go or move meanwhile may be left out. */
-  void forEach(Consumer<BlockId> visitor);
+  /**
+   * The first IDs with {@code after < id <= last}, ascending. Blocks that come, go or move
+   * meanwhile may be left out.
+   */
+  List<BlockId> blocksBetween(BlockId after, BlockId last, int countMax);
+
+  /** Visits the blocks written since the last call; false if there were too many to keep all. */
+  boolean takeArrivals(Consumer<BlockId> visitor);
 
   /** Space and number of blocks. */
   BlockUsage usage();

@@ -68,6 +68,7 @@ public final class BlockStore implements BlockStorage, AutoCloseable {
   private final DeviceReads uncountedReads;
   private final BlockRewrites rewrites;
   private final BlockLocks locks = new BlockLocks();
+  private final Arrivals arrivals = new Arrivals();
   private volatile Consumer<BlockId> damageListener = _ -> {};
   private final Runnable stopForces;
   private final Set<BlockId> writing = ConcurrentHashMap.newKeySet();
@@ -243,6 +244,7 @@ public final class BlockStore implements BlockStorage, AutoCloseable {
 
   void writeEnded(BlockId block) {
     writing.remove(block);
+    arrivals.add(block);
     if (abandoned.remove(block)) {
       try {
         boolean _ = deleteForced(block);
@@ -540,10 +542,20 @@ public final class BlockStore implements BlockStorage, AutoCloseable {
   }
 
   /** Visits every block that is here all the while; others may be visited or not. */
-  @Override
   public void forEach(Consumer<BlockId> visitor) {
     requireFiles();
     context.index().forEach(block -> visitor.accept(new BlockId(block)));
+  }
+
+  @Override
+  public List<BlockId> blocksBetween(BlockId after, BlockId last, int countMax) {
+    requireFiles();
+    return context.index().order().between(after.value(), last.value(), countMax);
+  }
+
+  @Override
+  public boolean takeArrivals(Consumer<BlockId> visitor) {
+    return arrivals.take(visitor);
   }
 
   /** Space and number of blocks. */

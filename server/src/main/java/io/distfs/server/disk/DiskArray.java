@@ -300,8 +300,23 @@ public final class DiskArray implements BlockStorage {
   }
 
   @Override
-  public void forEach(Consumer<BlockId> visitor) {
-    open().stream().filter(OpenDisk::isResponsive).forEach(disk -> disk.store().forEach(visitor));
+  public List<BlockId> blocksBetween(BlockId after, BlockId last, int countMax) {
+    return open().stream()
+        .filter(OpenDisk::isResponsive)
+        .flatMap(disk -> disk.store().blocksBetween(after, last, countMax).stream())
+        .sorted()
+        .distinct()
+        .limit(countMax)
+        .toList();
+  }
+
+  @Override
+  public boolean takeArrivals(Consumer<BlockId> visitor) {
+    boolean isComplete = true;
+    for (OpenDisk disk : open()) {
+      isComplete &= disk.store().takeArrivals(visitor);
+    }
+    return isComplete;
   }
 
   /** {@inheritDoc} The disks are interleaved, which spreads a scrub over all of them. */

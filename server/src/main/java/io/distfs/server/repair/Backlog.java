@@ -61,6 +61,11 @@ final class Backlog {
     resumeAfter.compute(priority, (_, _) -> position);
   }
 
+  /** The scan has wrapped around, so queues that overflowed also miss blocks before that place. */
+  void rewind() {
+    resumeAfter.replaceAll((_, _) -> TableWalk.BEGINNING);
+  }
+
   int size() {
     return queues.values().stream().mapToInt(Map::size).sum();
   }

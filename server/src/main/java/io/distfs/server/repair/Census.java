@@ -121,6 +121,27 @@ final class Census {
     obstacles.computeIfAbsent(priority, _ -> obstacle.get());
   }
 
+  /** A new census of the rows of both. */
+  Census plus(Census other) {
+    Census sum = new Census(cluster, ticket);
+    sum.add(this);
+    sum.add(other);
+    return sum;
+  }
+
+  private void add(Census other) {
+    other.listedBytes.forEach((server, bytes) -> listedBytes.merge(server, bytes, Long::sum));
+    other.soleReplicas.forEach((server, count) -> soleReplicas.merge(server, count, Long::sum));
+    other.pendingBytes.forEach((priority, bytes) -> pendingBytes.merge(priority, bytes, Long::sum));
+    other.obstacles.forEach(obstacles::putIfAbsent);
+    lost += other.lost;
+    lastReplica += other.lastReplica;
+    underReplicated += other.underReplicated;
+    lacking += other.lacking;
+    inOneDomain += other.inOneDomain;
+    bytesToCopy += other.bytesToCopy;
+  }
+
   Topology cluster() {
     return cluster;
   }

@@ -87,7 +87,8 @@ public final class Inventory {
     }
     boolean more = began - dueNanos >= 0;
     while (more) {
-      more = step() && nanoClock.getAsLong() - began < STEP_NANOS;
+      // Status waits only for the first pass, so later ones read one page a call.
+      more = step() && !isTaken() && nanoClock.getAsLong() - began < STEP_NANOS;
     }
   }
 
@@ -132,7 +133,8 @@ public final class Inventory {
       reported = 0;
     }
     takenGeneration = generation;
-    dueNanos = nanoClock.getAsLong() + Math.max(periodNanos, REST * walk.workedNanos());
+    periodNanos = Math.max(periodNanos, REST * walk.workedNanos());
+    dueNanos = nanoClock.getAsLong() + periodNanos;
     periodNanos = Math.min(PERIOD_NANOS_MAX, 2 * periodNanos);
     walk = new TableWalk(nanoClock);
   }

@@ -1,5 +1,6 @@
 package io.distfs.server.repair;
 
+import io.distfs.rules.row.BlockRow;
 import io.distfs.shared.fs.Location;
 import io.distfs.shared.fs.Stripe;
 import io.distfs.shared.id.BlockId;
@@ -37,7 +38,7 @@ final class Orders {
 
   /** Ignores the action's own size, or small blocks would starve a large, more urgent one. */
   boolean admits(Action action) {
-    return !stripes.contains(parentOf(action))
+    return !stripes.contains(parentOf(action.row()))
         && action.targets().stream()
             .allMatch(
                 target ->
@@ -47,13 +48,13 @@ final class Orders {
 
   void begin(Action action) {
     blocks.add(action.block());
-    stripes.add(parentOf(action));
+    stripes.add(parentOf(action.row()));
     book(action, 1);
   }
 
   void end(Action action) {
     blocks.remove(action.block());
-    stripes.remove(parentOf(action));
+    stripes.remove(parentOf(action.row()));
     book(action, -1);
   }
 
@@ -68,9 +69,10 @@ final class Orders {
     }
   }
 
-  private static BlockId parentOf(Action action) {
-    return action.row().info().location() instanceof Location.Shard(Stripe stripe)
+  /** For a shard its coded block, else the block itself. */
+  static BlockId parentOf(BlockRow row) {
+    return row.info().location() instanceof Location.Shard(Stripe stripe)
         ? stripe.parent()
-        : action.block();
+        : row.block();
   }
 }

@@ -19,6 +19,7 @@ import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.Command;
 import io.distfs.shared.message.HealingChange;
+import io.distfs.shared.message.LostCopies;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.RepairStatus;
 import io.distfs.shared.message.ServerStatus;
@@ -190,36 +191,36 @@ public final class Repair {
   /** On the apply thread, for every entry: reads no row. */
   private void applied(List<Command> commands) {
     Term now = term.get();
-    if (now != null && commands.stream().anyMatch(command -> needsScan(command.mutation()))) {
-      now.loop().requestScan();
+    if (now != null) {
+      commands.forEach(command -> note(command.mutation(), now.loop()));
     }
   }
 
-  private boolean needsScan(Mutation mutation) {
-    return switch (mutation) {
-      case Mutation.WriteData write -> anyMisplaced(write.blocks());
-      case Mutation.AppendData append -> anyMisplaced(append.blocks());
-      case Mutation.RelocateData relocate -> anyMisplaced(relocate.blocks());
-      case Mutation.Repack repack -> anyMisplaced(List.of(repack.block()));
-      case Mutation.Pack pack -> anyMisplaced(List.of(pack.block()));
+  private void note(Mutation mutation, RepairLoop loop) {
+    switch (mutation) {
+      case Mutation.WriteData write -> noteMisplaced(write.blocks(), loop);
+      case Mutation.AppendData append -> noteMisplaced(append.blocks(), loop);
+      case Mutation.RelocateData relocate -> noteMisplaced(relocate.blocks(), loop);
+      case Mutation.Repack repack -> noteMisplaced(List.of(repack.block()), loop);
+      case Mutation.Pack pack -> noteMisplaced(List.of(pack.block()), loop);
       case Mutation.Together together ->
-          together.parts().stream().anyMatch(part -> needsScan(part.mutation()));
-      case Mutation.Heal(HealingChange.MarkBad _), Mutation.PlaceBlocks _ -> true;
-      case Mutation.Storage(StoreChange.Mark _) -> true;
-      default -> false;
-    };
+          together.parts().forEach(part -> note(part.mutation(), loop));
+      case Mutation.Heal(HealingChange.MarkBad(LostCopies bad)) ->
+          bad.blocks().forEach(loop::noteChanged);
+      case Mutation.Storage(StoreChange.Mark _), Mutation.PlaceBlocks _ -> loop.requestScan();
+      default -> {}
+    }
   }
 
-  private boolean anyMisplaced(List<BlockInfo> blocks) {
+  private void noteMisplaced(List<BlockInfo> blocks, RepairLoop loop) {
     ClusterMap map = parts.state().clusterMap();
     ServerStates states = parts.state().serverStates();
     for (BlockInfo block : blocks) {
       if (block.servers().size() != map.replicas()
           || block.servers().stream()
               .anyMatch(id -> map.server(id) == null || !states.of(id).acceptsBlocks())) {
-        return true;
+        loop.noteChanged(block.block());
       }
     }
-    return false;
   }
 }

@@ -1,8 +1,10 @@
 package io.distfs.server.repair;
 
+import io.distfs.rules.row.BlockRow;
 import io.distfs.rules.row.Level;
 import io.distfs.rules.row.ServerStates;
 import io.distfs.shared.cluster.ClusterMap;
+import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.LostCopies;
@@ -36,6 +38,12 @@ final class RepairLoop {
   /** Counts the reasons to scan again. A census knows how many it covers. */
   private final AtomicLong tickets = new AtomicLong();
 
+  private final Queue<BlockId> changed = new ArrayBlockingQueue<>(TableTally.WATCHED_MAX);
+
+  /** The calls of {@link #noteChanged}, and how many of them the published census covers. */
+  private final AtomicLong changes = new AtomicLong();
+
+  private volatile long changesCounted;
   private final AtomicBoolean commanded = new AtomicBoolean();
   private final AtomicBoolean rebalanceRequested = new AtomicBoolean();
   private long commandTicket;
@@ -45,7 +53,7 @@ final class RepairLoop {
 
   RepairLoop(RepairPorts ports) {
     this.ports = ports;
-    this.scan = new RepairScan(backlog, retries, ports.nanoClock());
+    this.scan = new RepairScan(ports, backlog, retries);
     this.dispatcher = new Dispatcher(ports, backlog, retries, ledger);
   }
 
@@ -64,18 +72,28 @@ final class RepairLoop {
    * The shortage of replicas; null while it is unknown. "None" is said only when that was checked.
    */
   @Nullable RepairStatus status(long epoch) {
+    boolean isCounted = changesCounted == changes.get(); // before the census that it refers to
     RepairProgress now = progress(epoch);
     Census census = now == null ? null : now.census();
     if (now == null || census == null) {
       return null;
     }
     RepairStatus status = census.status(now.bytesPerSecond());
-    return !status.isWhole() || (isCurrent(census) && !now.cluster().any(Node::isTakingInventory))
+    return !status.isWhole()
+            || (isCounted && isCurrent(census) && !now.cluster().any(Node::isTakingInventory))
         ? status
         : null;
   }
 
-  /** A row has changed in a way that may need an action. */
+  /** This row has changed in a way that may need an action. */
+  void noteChanged(BlockId block) {
+    if (!changed.offer(block)) {
+      requestScan();
+    }
+    changes.incrementAndGet();
+  }
+
+  /** Unknown rows have changed in a way that may need an action. */
   void requestScan() {
     tickets.incrementAndGet();
   }
@@ -105,6 +123,8 @@ final class RepairLoop {
     dispatcher.commit();
     // All before the snapshot, which must include whatever they tell of.
     long ticket = tickets.get();
+    long changesTaken = changes.get();
+    int changedCount = changed.size();
     int ended = dispatcher.endedCount();
     List<ClusterState.Member> reports = ports.reports().get();
     try (RepairSnapshot state = ports.state().get()) {
@@ -113,9 +133,13 @@ final class RepairLoop {
       cluster = ledger.update(cluster);
       restartIfDue(cluster);
       takeStrays(state, cluster);
+      takeChanged(changedCount, state, cluster);
       boolean more = scan.step(state, cluster, ticket);
       dispatcher.dispatch(state, cluster, unthrottled);
       publish(ledger.update(cluster));
+      if (scan.hasCountedWatched()) {
+        changesCounted = changesTaken;
+      }
       if (more) {
         ports.wake().run();
       }
@@ -183,6 +207,24 @@ final class RepairLoop {
     }
   }
 
+  private void takeChanged(int count, RepairSnapshot state, Topology cluster) {
+    for (int i = 0; i < count; i++) {
+      BlockRow row = state.row(changed.element());
+      if (row != null) {
+        // The parent's row counts a shard's shortage.
+        if (!scan.watch(row.block()) || !scan.watch(Orders.parentOf(row))) {
+          requestScan();
+        }
+        dispatcher.enqueue(row.block(), Hints.NONE, state, cluster);
+      }
+      changed.remove();
+    }
+  }
+
+  int watchedBlocks() {
+    return scan.watchedCount();
+  }
+
   private void publish(Topology cluster) {
     Census last = scan.census();
     Census census =
@@ -203,7 +245,7 @@ final class RepairLoop {
             speed.lastBytesPerSecond());
   }
 
-  /** The number of blocks held in memory. For the repair thread. */
+  /** The number of blocks that are queued, backing off or in flight. For the repair thread. */
   int trackedBlocks() {
     return backlog.size() + retries.size() + dispatcher.inFlight();
   }

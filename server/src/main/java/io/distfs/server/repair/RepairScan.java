@@ -1,7 +1,11 @@
 package io.distfs.server.repair;
 
 import io.distfs.rules.row.BlockRow;
+import io.distfs.rules.row.WalkRecord;
+import io.distfs.server.task.WalkCheckpoint;
+import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.id.BlockId;
+import io.distfs.shared.message.Walk;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -11,7 +15,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Scans the block table: counts replicas and fills the backlog. A pass begins only when its result
- * may differ from the last one's, so an idle cluster reads no row. Not thread-safe.
+ * may differ from the last one's, so an idle cluster reads no row. A few degraded blocks need no
+ * pass: see {@link TableTally}. Not thread-safe.
  */
 final class RepairScan {
   private static final Logger LOG = LoggerFactory.getLogger(RepairScan.class);
@@ -23,81 +28,121 @@ final class RepairScan {
 
   private static final long REST_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /** While the log grows without a scan being requested. It finds replicas that share a domain. */
-  private static final long ROUTINE_NANOS = TimeUnit.MINUTES.toNanos(10);
-
+  private final RepairPorts ports;
   private final Backlog backlog;
   private final Retries retries;
   private final LongSupplier nanoClock;
   private @Nullable Pass current;
   private @Nullable Pass last;
   private boolean hurried;
+  private long recountDueNanos;
+  private List<String> loggedObstacles = List.of();
 
-  /** One pass over the table. */
+  /** Why a pass is due. */
+  private enum Cause {
+    /** A new leader, a change of the servers, a command, or work that remains. */
+    EVENT,
+    /** The log has grown while blocks are stuck. */
+    STUCK,
+    /** The log has grown, long after the last pass. It finds replicas that share a domain. */
+    ROUTINE
+  }
+
+  /**
+   * One pass over the table. It begins where an unfinished one stopped, also under another leader.
+   */
   private final class Pass {
-    private final TableWalk walk = new TableWalk(nanoClock);
-    private final Census census;
+    private final Cause cause;
+    private final TableWalk walk;
+    private final WalkCheckpoint checkpoint;
+    private final TableTally tally;
     private final long appliedIndex;
-    private Retries.@Nullable Retry nextRetry;
     private long endedNanos;
 
-    Pass(Census census, long appliedIndex) {
-      this.census = census;
-      this.appliedIndex = appliedIndex;
+    Pass(Cause cause, RepairSnapshot state, Census census) {
+      WalkRecord stored = state.storedWalk();
+      this.cause = cause;
+      this.walk = new TableWalk(nanoClock, ScanPosition.decode(stored.position()));
+      this.checkpoint = new WalkCheckpoint(Walk.REPAIR, stored, ports.log(), nanoClock);
+      this.tally = new TableTally(new Findings(backlog, retries, nanoClock, census));
+      this.appliedIndex = state.appliedIndex();
     }
 
-    void visit(BlockRow row, Topology cluster) {
-      Priority need = census.count(row);
-      Action action = RepairPlanner.plan(row, cluster, Hints.NONE);
-      if (action != null) {
-        admit(action);
-      } else if (need != null) {
-        census.blocked(need, () -> Obstacle.of(row, cluster));
+    /** Returns whether the pass has ended. */
+    boolean step(RepairSnapshot state, Topology cluster) {
+      if (walk.step(state, row -> tally.visit(row, cluster))) {
+        checkpoint.complete(() -> ByteString.EMPTY);
+        endedNanos = nanoClock.getAsLong();
+        return true;
       }
+      if (walk.position().equals(TableWalk.BEGINNING)) {
+        backlog.rewind();
+      }
+      if (cause == Cause.EVENT) { // or its own log entries would cause the next pass
+        checkpoint.advance(state.level(), () -> ScanPosition.encode(walk.position()));
+      }
+      return false;
     }
 
-    private void admit(Action action) {
-      Retries.Retry retry = retries.of(action);
-      if (retry != null && retry.isLasting()) {
-        census.blocked(action.priority(), () -> new Obstacle(retry.cause(), true));
-      } else {
-        census.pending(action);
-      }
-      if (retry == null || retry.isDue(nanoClock.getAsLong())) {
-        backlog.offer(action.priority(), action.block());
-      }
-      if (retry != null && (nextRetry == null || retry.isDue(nextRetry.dueNanos()))) {
-        nextRetry = retry;
-      }
+    boolean isOfSameMap(Topology cluster) {
+      return tally.total().cluster().map().epoch() == cluster.map().epoch();
     }
 
-    boolean isOutdated(long index, Topology cluster, long ticket) {
-      long now = nanoClock.getAsLong();
-      return ticket != census.ticket()
-          || census.hasPending()
-          || !cluster.resembles(census.cluster())
-          || (nextRetry != null && nextRetry.isDue(now))
-          || (index != appliedIndex
-              && (!census.obstacles().isEmpty()
-                  || census.status(0).withoutCopy() > 0
-                  || now - endedNanos > ROUTINE_NANOS));
+    boolean isOutdated(Topology cluster, long ticket) {
+      return ticket != tally.total().ticket()
+          || tally.ofUnwatched().hasWork()
+          || !cluster.resembles(tally.total().cluster());
     }
 
-    boolean isRested() {
-      return nanoClock.getAsLong() - endedNanos
-          >= Math.max(REST_NANOS_MIN, REST * walk.workedNanos());
+    @Nullable Cause causeOfNext(long index, Topology cluster, long ticket) {
+      long rested = nanoClock.getAsLong() - endedNanos;
+      if (rested < restNanos(walk.workedNanos())) {
+        return null;
+      }
+      if (isOutdated(cluster, ticket)) {
+        return Cause.EVENT;
+      }
+      if (index == appliedIndex) {
+        return null;
+      }
+      if (tally.ofUnwatched().isStuck()) {
+        return Cause.STUCK;
+      }
+      return rested > TableWalk.routineNanos(walk.rows()) ? Cause.ROUTINE : null;
     }
   }
 
-  RepairScan(Backlog backlog, Retries retries, LongSupplier nanoClock) {
+  RepairScan(RepairPorts ports, Backlog backlog, Retries retries) {
+    this.ports = ports;
     this.backlog = backlog;
     this.retries = retries;
-    this.nanoClock = nanoClock;
+    this.nanoClock = ports.nanoClock();
   }
 
-  /** The result of the last complete pass, or null. */
+  private static long restNanos(long workedNanos) {
+    return Math.max(REST_NANOS_MIN, REST * workedNanos);
+  }
+
+  /** The result of the last complete pass and of the recounts since, or null. */
   @Nullable Census census() {
-    return last == null ? null : last.census;
+    return last == null ? null : last.tally.total();
+  }
+
+  /** Has a changed row counted by its ID; false if that takes another pass. */
+  boolean watch(BlockId block) {
+    boolean inLast = last == null || last.tally.watch(block);
+    boolean inCurrent = current == null || current.tally.watch(block);
+    return inLast && inCurrent;
+  }
+
+  /** Whether the census includes all that {@link #watch} has accepted. */
+  boolean hasCountedWatched() {
+    return last != null && !last.tally.hasNews();
+  }
+
+  int watchedCount() {
+    return (last == null ? 0 : last.tally.watchedCount())
+        + (current == null ? 0 : current.tally.watchedCount());
   }
 
   /** Begins the next pass without a rest. */
@@ -112,40 +157,49 @@ final class RepairScan {
    * @return whether there is more to read at once
    */
   boolean step(RepairSnapshot state, Topology cluster, long ticket) {
-    if (isPassDue(state, cluster, ticket)) {
+    Cause cause = causeOfPass(state, cluster, ticket);
+    if (cause != null) {
       hurried = false;
       retries.expire(nanoClock.getAsLong());
-      current = new Pass(new Census(cluster, ticket), state.appliedIndex());
+      current = new Pass(cause, state, new Census(cluster, ticket));
     }
-    Pass pass = current;
-    if (pass != null && pass.walk.step(state, row -> pass.visit(row, cluster))) {
-      finish(pass);
+    if (current != null && current.step(state, cluster)) {
+      last = current;
+      current = null;
+      recount(last.tally, state, cluster);
+    } else if (last != null
+        && last.isOfSameMap(cluster)
+        && nanoClock.getAsLong() - recountDueNanos >= 0
+        && last.tally.needsRecount(state.appliedIndex(), cluster)) {
+      retries.expire(nanoClock.getAsLong());
+      recount(last.tally, state, cluster);
     }
     boolean refilled = refill(state, cluster);
-    return refilled || current != null;
+    // A routine pass reads one page a period, until something waits for its end.
+    return refilled
+        || (current != null
+            && (current.cause != Cause.ROUTINE || hurried || current.isOutdated(cluster, ticket)));
   }
 
-  private boolean isPassDue(RepairSnapshot state, Topology cluster, long ticket) {
+  private @Nullable Cause causeOfPass(RepairSnapshot state, Topology cluster, long ticket) {
     Pass newest = current == null ? last : current;
-    if (newest == null || newest.census.cluster().map().epoch() != cluster.map().epoch()) {
-      return true;
+    if (newest == null || !newest.isOfSameMap(cluster) || (current == null && hurried)) {
+      return Cause.EVENT;
     }
-    return current == null
-        && (hurried
-            || (newest.isRested() && newest.isOutdated(state.appliedIndex(), cluster, ticket)));
+    return current == null ? newest.causeOfNext(state.appliedIndex(), cluster, ticket) : null;
   }
 
-  private void finish(Pass pass) {
-    List<String> logged =
-        last == null ? List.of() : last.census.obstacles().stream().map(Obstacle::reason).toList();
-    pass.census.obstacles().stream()
-        .map(Obstacle::reason)
-        .distinct()
-        .filter(reason -> !logged.contains(reason))
+  private void recount(TableTally tally, RepairSnapshot state, Topology cluster) {
+    long began = nanoClock.getAsLong();
+    tally.recount(state, cluster);
+    long ended = nanoClock.getAsLong();
+    recountDueNanos = ended + restNanos(ended - began);
+    List<String> obstacles =
+        tally.total().obstacles().stream().map(Obstacle::reason).distinct().toList();
+    obstacles.stream()
+        .filter(reason -> !loggedObstacles.contains(reason))
         .forEach(reason -> LOG.warn("repair cannot proceed: {}", reason));
-    pass.endedNanos = nanoClock.getAsLong();
-    last = pass;
-    current = null;
+    loggedObstacles = obstacles;
   }
 
   /**

@@ -5,9 +5,11 @@ import io.distfs.rules.row.BlockRow;
 import io.distfs.rules.row.Level;
 import io.distfs.rules.row.MetaStore;
 import io.distfs.rules.row.ServerStates;
+import io.distfs.rules.row.WalkRecord;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.message.Walk;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +28,8 @@ interface RepairSnapshot extends AutoCloseable {
   List<BlockRow> rowsAfter(BlockId after, int countMax);
 
   long newestReclaim(ServerId server);
+
+  WalkRecord storedWalk();
 
   @Override
   void close();
@@ -67,6 +71,11 @@ interface RepairSnapshot extends AutoCloseable {
       @Override
       public long newestReclaim(ServerId server) {
         return facts.newestReclaim(server);
+      }
+
+      @Override
+      public WalkRecord storedWalk() {
+        return WalkRecord.read(snapshot, Walk.REPAIR);
       }
 
       @Override

@@ -7,7 +7,6 @@ import io.distfs.server.disk.DiskArray;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.replication.Reclaimer;
 import io.distfs.server.replication.Sweeper;
-import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ServerId;
 import java.util.ArrayList;
@@ -27,18 +26,22 @@ public final class StoreAudit {
   private static final long PERIOD_NANOS_MIN = TimeUnit.SECONDS.toNanos(2);
   private static final long PERIOD_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
 
-  /** The least rest after a pass, in multiples of its duration. */
+  /** The least rest after a walk or a check, in multiples of its duration. */
   private static final int REST = 50;
 
   private final Parts parts;
 
   /**
-   * Unlisted at the last pass. Those that were merely queued for deletion are gone once the queue
+   * Unlisted at the last check. Those that were merely queued for deletion are gone once the queue
    * is done.
    */
   private final List<BlockId> unlisted = new ArrayList<>();
 
-  private @Nullable Pass last;
+  private final UnlistedBlocks search;
+  private @Nullable Round lastWalk;
+  private @Nullable Round lastCheck;
+  private long newestReclaim;
+  private boolean isUnsettled;
   private long periodNanos = PERIOD_NANOS_MIN;
   private volatile long uncommittedBlock;
 
@@ -57,27 +60,28 @@ public final class StoreAudit {
       BooleanSupplier caughtUp,
       LongSupplier nanoClock) {}
 
-  /** What a pass depends on. */
+  /** What the findings depend on. */
   private record Inputs(
       long appliedIndex, long blocks, long epoch, long disks, boolean caughtUp, long moveGrant) {}
 
-  private record Pass(
-      Inputs inputs, long newestReclaim, boolean isUnsettled, long endedNanos, long tookNanos) {}
+  /** A walk so far, or a check, with the inputs at its start. */
+  private record Round(Inputs inputs, long endedNanos, long tookNanos) {}
 
   /** An audit over these parts. */
   public StoreAudit(Parts parts) {
     this.parts = parts;
+    this.search = new UnlistedBlocks(parts.self(), parts.store(), parts.sweeper()::sweep);
   }
 
   /**
-   * The ID of a stored block that had no row at the last pass and may still get one; 0 if there was
-   * none.
+   * The ID of a stored block that had no row at the last check and may still get one; 0 if there
+   * was none.
    */
   public long uncommittedBlock() {
     return uncommittedBlock;
   }
 
-  /** Makes a pass if one is due; called about once a second. */
+  /** Does a bounded part of what is due; called about once a second, which paces a walk. */
   public void run() {
     Inputs now =
         new Inputs(
@@ -87,10 +91,19 @@ public final class StoreAudit {
             parts.store().generation(),
             parts.caughtUp().getAsBoolean(),
             moveGrant());
-    if (last == null || (unlisted.isEmpty() && isDue(last, now))) {
-      last = pass(now);
+    search.takeArrivals();
+    if (lastWalk == null || (!search.isWalking() && isWalkDue(lastWalk, now))) {
+      search.beginWalk();
+      lastWalk = new Round(now, nanos(), 0);
     }
-    if (parts.reclaimer().doneUpTo() >= last.newestReclaim()) {
+    boolean wasWalking = search.isWalking();
+    if (wasWalking) {
+      lastWalk = walk(lastWalk);
+    }
+    if (lastCheck == null || (wasWalking && !search.isWalking()) || isCheckDue(lastCheck, now)) {
+      lastCheck = check(now);
+    }
+    if (parts.reclaimer().doneUpTo() >= newestReclaim) {
       unlisted.stream().filter(parts.store()::contains).forEach(parts.strays());
       unlisted.clear();
     }
@@ -103,54 +116,73 @@ public final class StoreAudit {
     }
   }
 
-  private boolean isDue(Pass before, Inputs now) {
-    long rested = parts.nanoClock().getAsLong() - before.endedNanos();
-    if (rested < Math.max(PERIOD_NANOS_MIN, REST * before.tookNanos())) {
-      return false;
-    }
-    boolean draining = parts.state().serverStates().of(parts.self()).isDeparting();
-    return now.epoch() != before.inputs().epoch()
-        || now.disks() != before.inputs().disks()
-        || now.moveGrant() != before.inputs().moveGrant()
-        || now.caughtUp() != before.inputs().caughtUp()
-        || (before.isUnsettled() && rested >= periodNanos)
-        || (!now.equals(before.inputs()) && (draining || rested >= PERIOD_NANOS_MAX));
+  private long nanos() {
+    return parts.nanoClock().getAsLong();
   }
 
-  private Pass pass(Inputs inputs) {
-    long began = parts.nanoClock().getAsLong();
-    parts.sweeper().sweep();
-    try (MetaStore.Snapshot snapshot = parts.state().snapshot()) {
-      StateFacts facts = new StateFacts(snapshot);
-      if (inputs.caughtUp() && Level.of(snapshot) >= Level.SELF_HEALING) {
-        findUnlisted(facts);
+  private boolean hasRested(Round round, long nanosMin) {
+    return nanos() - round.endedNanos() >= Math.max(nanosMin, REST * round.tookNanos());
+  }
+
+  private boolean isDraining() {
+    return parts.state().serverStates().of(parts.self()).isDeparting();
+  }
+
+  private boolean isWalkDue(Round before, Inputs now) {
+    boolean isUrgent =
+        now.epoch() != before.inputs().epoch()
+            || now.disks() != before.inputs().disks()
+            || now.caughtUp() != before.inputs().caughtUp()
+            || isDraining();
+    if (search.hasOverflowed()) {
+      return hasRested(before, PERIOD_NANOS_MIN);
+    }
+    return !now.equals(before.inputs())
+        && hasRested(
+            before, isUrgent ? PERIOD_NANOS_MIN : TableWalk.routineNanos(search.rowsWalked()));
+  }
+
+  private boolean isCheckDue(Round before, Inputs now) {
+    boolean isUrgent =
+        now.moveGrant() != before.inputs().moveGrant()
+            || now.caughtUp() != before.inputs().caughtUp()
+            || isDraining();
+    return search.hasManyArrivals()
+        || (isUnsettled && hasRested(before, periodNanos))
+        || (!now.equals(before.inputs())
+            && hasRested(before, isUrgent ? PERIOD_NANOS_MIN : PERIOD_NANOS_MAX));
+  }
+
+  private Round walk(Round soFar) {
+    long began = nanos();
+    try (RepairSnapshot state = RepairSnapshot.of(parts.state().snapshot())) {
+      search.walk(state);
+    }
+    long ended = nanos();
+    return new Round(soFar.inputs(), ended, soFar.tookNanos() + ended - began);
+  }
+
+  private Round check(Inputs inputs) {
+    long began = nanos();
+    try (RepairSnapshot state = RepairSnapshot.of(parts.state().snapshot())) {
+      UnlistedBlocks.Found found = search.check(state);
+      if (inputs.caughtUp() && state.level() >= Level.SELF_HEALING) {
+        uncommittedBlock =
+            found.uncommitted().isEmpty() ? 0 : found.uncommitted().getFirst().value();
+        // An uncommitted block turns into garbage when its grant ends, which nothing announces.
+        isUnsettled = uncommittedBlock != 0 || !found.strays().isEmpty();
+        if (unlisted.isEmpty()) { // or the end of a busy deletion queue would never be reached
+          unlisted.addAll(found.strays());
+          newestReclaim = state.newestReclaim(parts.self());
+        }
       }
-      // An adopted disk has more strays than one pass takes: that is no reason to back off.
-      boolean isCutShort = unlisted.size() == ReplicaReports.BLOCKS_MAX;
-      // An uncommitted block turns into garbage when its grant ends, which nothing announces.
-      boolean isUnsettled = !unlisted.isEmpty() || uncommittedBlock != 0;
-      periodNanos =
-          !isUnsettled || isCutShort
-              ? PERIOD_NANOS_MIN
-              : Math.min(PERIOD_NANOS_MAX, 2 * periodNanos);
-      long ended = parts.nanoClock().getAsLong();
-      return new Pass(inputs, facts.newestReclaim(parts.self()), isUnsettled, ended, ended - began);
     }
-  }
-
-  private void findUnlisted(StateFacts facts) {
-    uncommittedBlock = 0;
-    parts
-        .store()
-        .forEach(
-            block -> {
-              BlockInfo row = facts.block(block);
-              if (row == null) {
-                uncommittedBlock = block.value();
-              } else if (!row.servers().contains(parts.self())
-                  && unlisted.size() < ReplicaReports.BLOCKS_MAX) {
-                unlisted.add(block);
-              }
-            });
+    // An adopted disk has more strays than one check takes: that is no reason to back off.
+    periodNanos =
+        isUnsettled && !search.hasOverflowed()
+            ? Math.min(PERIOD_NANOS_MAX, 2 * periodNanos)
+            : PERIOD_NANOS_MIN;
+    long ended = nanos();
+    return new Round(inputs, ended, ended - began);
   }
 }

@@ -75,6 +75,15 @@ record Topology(ClusterMap map, Ring ring, List<Node> nodes, Mode mode) {
     return good;
   }
 
+  /** Whether the block lacks a good replica, shard or object. */
+  boolean isDegraded(BlockRow row) {
+    return switch (row.info().location()) {
+      case Location.Coded(Stripe stripe) -> stripe.spare(this::counts) < stripe.code().parity();
+      case Location.Stored stored -> stored.isBad();
+      default -> goodHolders(row).size() < row.wanted(wanted());
+    };
+  }
+
   /** See {@link Node#counts}. */
   boolean counts(ServerId server) {
     Node node = node(server);
@@ -143,11 +152,14 @@ record Topology(ClusterMap map, Ring ring, List<Node> nodes, Mode mode) {
         && servers(Node::isTakingInventory).equals(earlier.servers(Node::isTakingInventory));
   }
 
-  /** Whether a scan of the same rows would come to about the same result as it did then. */
+  /**
+   * Whether a scan of the same rows would come to about the same result as it did then. Copies that
+   * have begun since do not matter; the end of those that were pending then does.
+   */
   boolean resembles(Topology earlier) {
     return hasSameServersAs(earlier)
         && mode == earlier.mode
-        && isSettled() == earlier.isSettled()
+        && (earlier.isSettled() || !isSettled())
         && IntStream.range(0, nodes.size())
             .allMatch(i -> hasSimilarSpace(nodes.get(i), earlier.nodes.get(i)));
   }

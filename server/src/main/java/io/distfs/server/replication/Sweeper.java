@@ -16,8 +16,6 @@ import org.slf4j.LoggerFactory;
  * both are kept.
  */
 public final class Sweeper {
-  /** Deleted per pass at most; the next pass finds the rest. */
-  static final int DELETED_MAX = 65_536;
 
   private static final int BLOCKS_PER_LINE = 1024;
   private static final Logger LOG = LoggerFactory.getLogger(Sweeper.class);
@@ -31,17 +29,10 @@ public final class Sweeper {
     this.store = store;
   }
 
-  /** Looks at every block once; how many were deleted. */
-  public int sweep() {
+  /** Deletes the garbage among these blocks. */
+  public void sweep(List<BlockId> candidates) {
     List<BlockId> rubbish = new ArrayList<>();
-    table.withRubbishTest(
-        isRubbish ->
-            store.forEach(
-                block -> {
-                  if (rubbish.size() < DELETED_MAX && isRubbish.test(block)) {
-                    rubbish.add(block);
-                  }
-                }));
+    table.withRubbishTest(isRubbish -> candidates.stream().filter(isRubbish).forEach(rubbish::add));
     if (!rubbish.isEmpty()) {
       table.secureState(); // some may have been freed by compaction a moment ago
       rubbish.forEach(store::delete);
@@ -52,6 +43,5 @@ public final class Sweeper {
         LOG.info("deleted {} unreferenced blocks: {}", line.size(), line);
       }
     }
-    return rubbish.size();
   }
 }

@@ -2,8 +2,11 @@ package io.distfs.server.repair;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distfs.server.task.WalkCheckpoint;
 import io.distfs.shared.id.BlockId;
+import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.RepairStatus;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -33,6 +36,7 @@ class RepairScaleTest {
     assertThat(cluster.status()).extracting(RepairStatus::withFewerCopies).isEqualTo(blocks);
     assertThat(cluster.ordersSent).isEqualTo(Orders.BLOCKS_MAX);
     assertThat(cluster.trackedMax).isEqualTo(Backlog.BLOCKS_MAX + Orders.BLOCKS_MAX);
+    assertThat(cluster.loop.watchedBlocks()).isEqualTo(TableTally.WATCHED_MAX);
   }
 
   @Test
@@ -61,6 +65,123 @@ class RepairScaleTest {
     cluster.run(3_600);
     assertThat(cluster.rowsRead).isEqualTo(5_000);
     assertThat(cluster.ordersSent).isZero();
+  }
+
+  /** With its first pass done and not counted. */
+  private static SimulatedCluster scanned() {
+    SimulatedCluster cluster = cluster().fill(20_000, 1, 2, 3);
+    cluster.run(1);
+    cluster.rowsRead = 0;
+    return cluster;
+  }
+
+  @Test
+  void degradedWriteAndDamageAreCountedAndHealedWithoutAPass() {
+    SimulatedCluster cluster = scanned();
+    cluster.ordersHang = true;
+    cluster.writeDegraded(1);
+    cluster.markBad(7, 2);
+    assertThat(cluster.status()).as("not yet checked").isNull();
+    cluster.stepAfter(Duration.ZERO);
+    assertThat(cluster.status()).as("ordered, but not yet counted").isNull();
+    cluster.run(2);
+    assertThat(cluster.status())
+        .isEqualTo(new RepairStatus(0, 1, 1, 3L * SimulatedCluster.BLOCK_BYTES, 0));
+
+    cluster.ordersHang = false;
+    cluster.run(60);
+
+    assertThat(cluster.status()).extracting(RepairStatus::isWhole).isEqualTo(true);
+    assertThat(cluster.rowOf(20_001).info().servers()).hasSize(3);
+    assertThat(cluster.rowsRead).isLessThan(100);
+  }
+
+  @Test
+  void blockThatCannotBeHealedCausesNoFurtherPass() {
+    SimulatedCluster cluster = scanned();
+    cluster.failing = (_, block) -> block.value() == 7;
+    cluster.markBad(7, 2);
+    cluster.changeLeader();
+    for (int i = 0; i < 20; i++) {
+      cluster.writeDegraded(1, 2);
+      cluster.run(3);
+    }
+
+    assertThat(cluster.status()).extracting(RepairStatus::withFewerCopies).isEqualTo(1L);
+    assertThat(cluster.rowsRead).isLessThan(21_000);
+  }
+
+  @Test
+  void moreDegradedWritesThanAreWatchedAreEachCountedOnce() {
+    SimulatedCluster cluster = scanned();
+    cluster.ordersHang = true;
+    for (long round = 1; round <= 3; round++) {
+      for (int i = 0; i < 3_000; i++) {
+        cluster.writeDegraded(1, 2);
+      }
+      cluster.run(2);
+      assertThat(cluster.status())
+          .extracting(RepairStatus::withFewerCopies)
+          .isEqualTo(round * 3_000);
+    }
+  }
+
+  @Test
+  void routinePassReadsOnePageAStep() {
+    SimulatedCluster cluster = scanned();
+    cluster.writeDegraded(1, 2);
+    cluster.run(600);
+    cluster.rowsRead = 0;
+    cluster.run(2);
+    assertThat(cluster.rowsRead).isEqualTo(2 * TableWalk.PAGE);
+  }
+
+  @Test
+  void newLeaderContinuesThePassAndStillCountsEveryRow() {
+    long next = 2 * TableWalk.PAGE + 1;
+    SimulatedCluster cluster =
+        cluster()
+            .fill(
+                20_000,
+                block ->
+                    block == next || block == next - 1
+                        ? SimulatedCluster.ids(1, 2)
+                        : SimulatedCluster.ids(1, 2, 3));
+    cluster.ordersHang = true;
+    cluster.stepAfter(Duration.ZERO);
+    cluster.stepAfter(WalkCheckpoint.PERIOD);
+    assertThat(cluster.storedWalk().position().toByteArray())
+        .asHexString()
+        .isEqualTo("010000000000001000");
+
+    cluster.changeLeader();
+    cluster.ordersSent = 0;
+    cluster.stepAfter(Duration.ZERO);
+    assertThat(cluster.ordersSent).isOne();
+    assertThat(cluster.status()).isNull();
+
+    cluster.run(1);
+    assertThat(cluster.status()).extracting(RepairStatus::withFewerCopies).isEqualTo(2L);
+    assertThat(cluster.verdicts().census().listedBytes(new ServerId(1)))
+        .isEqualTo(20_000L * SimulatedCluster.BLOCK_BYTES);
+    assertThat(cluster.storedWalk().isUnfinished()).isFalse();
+  }
+
+  @Test
+  void tenTimesTheBlocksTakeAtMostTwelveTimesTheRows() {
+    assertThat(rowsToHeal(50_000)).isLessThanOrEqualTo(12 * rowsToHeal(5_000));
+  }
+
+  private static long rowsToHeal(int blocks) {
+    SimulatedCluster cluster =
+        cluster()
+            .fill(
+                blocks,
+                block ->
+                    block % 100 == 0 ? SimulatedCluster.ids(1, 2) : SimulatedCluster.ids(1, 2, 3));
+    cluster.run(60);
+    assertThat(cluster.server(3).stored).isEqualTo(blocks);
+    return cluster.rowsRead;
   }
 
   @Test

@@ -7,12 +7,14 @@ import io.distfs.rules.row.BlockRow;
 import io.distfs.rules.row.Level;
 import io.distfs.rules.row.ServerState;
 import io.distfs.rules.row.ServerStates;
+import io.distfs.rules.row.WalkRecord;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.BlockInfo;
+import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ClusterId;
@@ -24,6 +26,7 @@ import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.RepairStatus;
 import io.distfs.shared.message.ServerReport;
 import io.distfs.shared.message.StoreReport;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -54,16 +57,7 @@ final class SimulatedCluster implements RepairSnapshot {
   static final int BLOCK_BYTES = 128 << 10;
   private static final HostPort ADDRESS = new HostPort("127.0.0.1", 7400);
 
-  final RepairLoop loop =
-      new RepairLoop(
-          new RepairPorts(
-              () -> this,
-              this::reports,
-              this::order,
-              this::apply,
-              this::wake,
-              this::now,
-              () -> this.rebalanceBytesPerSecond));
+  RepairLoop loop = newLoop();
 
   /** Orders for which this holds fail. */
   BiPredicate<ServerId, BlockId> failing = (_, _) -> false;
@@ -75,6 +69,7 @@ final class SimulatedCluster implements RepairSnapshot {
   int level = Level.HIGHEST;
   long rebalanceBytesPerSecond;
   long rowsRead;
+  long lookups;
   long ordersSent;
   int trackedMax;
 
@@ -90,6 +85,7 @@ final class SimulatedCluster implements RepairSnapshot {
   private long index = 1;
   private long nanos;
   private boolean woken;
+  private WalkRecord storedWalk = WalkRecord.NONE;
 
   /** One fake server; sizes are in blocks. */
   static final class Server {
@@ -113,6 +109,22 @@ final class SimulatedCluster implements RepairSnapshot {
       server.capacity = capacity;
       servers.put(new ServerId(servers.size() + 1), server);
     }
+  }
+
+  private RepairLoop newLoop() {
+    return new RepairLoop(
+        new RepairPorts(
+            () -> this,
+            this::reports,
+            this::order,
+            this::apply,
+            this::wake,
+            this::now,
+            () -> this.rebalanceBytesPerSecond));
+  }
+
+  void changeLeader() {
+    loop = newLoop();
   }
 
   static List<ServerId> ids(int... numbers) {
@@ -161,7 +173,27 @@ final class SimulatedCluster implements RepairSnapshot {
 
   void markBad(long block, int server) {
     changed.put(new BlockId(block), rowOf(block).withBad(new ServerId(server)));
-    loop.requestScan();
+    loop.noteChanged(new BlockId(block));
+  }
+
+  /** Commits a new block that has too few replicas. */
+  void writeDegraded(int... on) {
+    BlockId block = new BlockId(++blocks);
+    changed.put(block, newRow(block, ids(on)));
+    index++;
+    loop.noteChanged(block);
+  }
+
+  /** One step, and none of those that it asks for. */
+  void stepAfter(Duration time) {
+    nanos += time.toNanos();
+    servers.forEach(this::report);
+    loop.step();
+  }
+
+  @Override
+  public WalkRecord storedWalk() {
+    return storedWalk;
   }
 
   /** Each second: deletions, reports, one tick, and every step that responses cause. */
@@ -236,6 +268,8 @@ final class SimulatedCluster implements RepairSnapshot {
           updates.forEach(this::update);
       case Mutation.PlaceBlocks(var placements) when level < Level.SELF_HEALING ->
           placements.forEach(each -> put(newRow(each.block(), each.after())));
+      case Mutation.SaveWalk(var _, var isComplete, var bytes) when level >= Level.SCALE ->
+          storedWalk = isComplete ? WalkRecord.NONE : new WalkRecord(bytes, 0, ByteString.EMPTY);
       default -> throw new AssertionError(command + " at level " + level);
     }
     return CompletableFuture.completedFuture(null);
@@ -327,17 +361,20 @@ final class SimulatedCluster implements RepairSnapshot {
   }
 
   @Override
-  public BlockRow row(BlockId block) {
+  public @Nullable BlockRow row(BlockId block) {
     rowsRead++;
-    return rowOf(block.value());
+    lookups++;
+    return block.value() > blocks ? null : rowOf(block.value());
   }
 
   @Override
   public List<BlockRow> rowsAfter(BlockId after, int countMax) {
-    return LongStream.rangeClosed(after.value() + 1, Math.min(blocks, after.value() + countMax))
-        .mapToObj(BlockId::new)
-        .map(this::row)
-        .toList();
+    List<BlockRow> page =
+        LongStream.rangeClosed(after.value() + 1, Math.min(blocks, after.value() + countMax))
+            .mapToObj(this::rowOf)
+            .toList();
+    rowsRead += page.size();
+    return page;
   }
 
   @Override

@@ -93,7 +93,7 @@ public enum PlantedBug {
               "rules/query/StateFacts",
               "RepackGrant.read(records.reader()).contains(block)",
               "false"),
-          new SourceEdit("server", "server/repair/StoreAudit", "last == null ||", "true ||"),
+          new SourceEdit("server", "server/repair/StoreAudit", "lastWalk == null ||", "true ||"),
           new SourceEdit(
               "server",
               "server/assembly/RepairServices",
