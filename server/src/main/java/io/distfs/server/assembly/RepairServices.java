@@ -26,6 +26,7 @@ import io.distfs.shared.maintenance.Operation;
 import io.distfs.shared.message.StoreReport;
 import io.distfs.shared.route.Routes;
 import io.distfs.shared.runtime.Scheduler;
+import io.distfs.shared.sizing.Hardware;
 import io.distfs.shared.transport.AdminRpcs;
 import io.distfs.shared.transport.BlockRpcs;
 import java.time.Duration;
@@ -94,7 +95,12 @@ final class RepairServices {
         new ReplicaKeeper(
             self, core.peers(), store, new BlockFetch(core.rpc(), store), blocks.replicas());
     orders =
-        new CopyService(blocks.reclaimer(), keeper, core.pools().copiers(), transfers::idleNanos);
+        new CopyService(
+            blocks.reclaimer(),
+            keeper,
+            core.pools().copiers(),
+            transfers::idleNanos,
+            () -> (double) store.busyRepairCopies() / Hardware.sizes().repairThreads());
     core.exportMaintenance("repair", orders::bytes);
     badReplicas = new ReplicaReports(self, messages::reportBad);
     store.onDamage(badReplicas::report);
@@ -147,7 +153,8 @@ final class RepairServices {
         inventory.isTaken(),
         transfers.incomingCount(),
         audit.uncommittedBlock(),
-        lacksDisk);
+        lacksDisk,
+        store.busyRepairCopies());
   }
 
   void register(Routes routes) {

@@ -1,9 +1,9 @@
 package io.distfs.server.assembly;
 
 import io.distfs.server.metadata.VerifyService;
-import io.distfs.server.replication.CopyService;
 import io.distfs.server.tier.Gateway;
 import io.distfs.shared.metrics.Metrics;
+import io.distfs.shared.sizing.Hardware;
 import java.util.concurrent.ExecutorService;
 
 /** The thread pools of a server. They outlive the network and Raft, which hand them tasks. */
@@ -25,7 +25,10 @@ record ServerPools(
 
   private static final int BLOCK_REQUESTS_QUEUED_MAX = 1024;
 
-  /** Twice what a leader has in flight for one server: orders of its predecessor may remain. */
+  /**
+   * Twice what a leader has in flight for a server with one hard disk: orders of its predecessor
+   * may remain.
+   */
   private static final int COPIES_QUEUED_MAX = 128;
 
   private static final int MAINTAINERS = 3;
@@ -45,7 +48,12 @@ record ServerPools(
         Pools.of(closing, metrics, "distfs-keep-alive", 1, READS_QUEUED_MAX),
         Pools.of(
             closing, metrics, "distfs-block-request", BLOCK_REQUESTS, BLOCK_REQUESTS_QUEUED_MAX),
-        Pools.of(closing, metrics, "distfs-copy", CopyService.THREADS, COPIES_QUEUED_MAX),
+        Pools.of(
+            closing,
+            metrics,
+            "distfs-copy",
+            Hardware.sizes().repairThreads(),
+            COPIES_QUEUED_MAX * Hardware.sizes().busyRepairCopiesMax()),
         Pools.of(closing, metrics, "distfs-verify", 1, VerifyService.QUEUED_MAX),
         Pools.of(closing, metrics, "distfs-maintenance", MAINTAINERS, MAINTENANCE_QUEUED_MAX),
         Pools.of(closing, metrics, "distfs-block-build", 1, BUILDS_QUEUED_MAX),

@@ -17,6 +17,7 @@ import io.distfs.shared.metrics.Timer;
 import io.distfs.shared.runtime.Futures;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.runtime.ThreadKind;
+import io.distfs.shared.sizing.Hardware;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
@@ -100,7 +101,7 @@ public final class BlockStore implements BlockStorage, AutoCloseable {
   public static BlockStore open(
       Path directory, Path record, BlockStoreSettings settings, UUID store) {
     MappedDirectory taken = MappedDirectory.take(directory, record);
-    ForcePool pool = new ForcePool();
+    ForcePool pool = new ForcePool(Hardware.sizes().diskThreads(Hardware.diskOf(directory)));
     return open(taken, settings, store, pool, pool::close);
   }
 
@@ -128,8 +129,8 @@ public final class BlockStore implements BlockStorage, AutoCloseable {
    * #opened} all calls answer EAGAIN.
    */
   public static BlockStore openInBackground(
-      BlockFileDirectory taken, BlockStoreSettings settings, UUID store) {
-    ForcePool pool = new ForcePool();
+      BlockFileDirectory taken, BlockStoreSettings settings, UUID store, int fsyncThreads) {
+    ForcePool pool = new ForcePool(fsyncThreads);
     return openInBackground(taken, settings, store, pool, pool::close);
   }
 

@@ -18,19 +18,17 @@ import org.slf4j.LoggerFactory;
 final class ForcePool implements Executor, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ForcePool.class);
 
-  /** Forces that run at once: more only fight for the same device. */
-  private static final int THREADS = 4;
-
   private static final long STOP_SECONDS_MAX = 5;
 
-  private final MeasuredPool pool =
-      new MeasuredPool(
-          THREADS,
-          new LinkedBlockingQueue<>(BlockLocation.FILE_MAX + 1),
-          Scheduler.current().threads(ThreadKind.DAEMON, "block-force-"));
+  private final MeasuredPool pool;
 
   /** Starts its threads: later the system may have none to give, and nobody else would force. */
-  ForcePool() {
+  ForcePool(int threads) {
+    pool =
+        new MeasuredPool(
+            threads,
+            new LinkedBlockingQueue<>(BlockLocation.FILE_MAX + 1),
+            Scheduler.current().threads(ThreadKind.DAEMON, "block-force-"));
     int _ = pool.prestartAllCoreThreads();
   }
 

@@ -12,6 +12,8 @@ import io.distfs.shared.health.DiskStatus;
 import io.distfs.shared.inspect.Printable;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.runtime.ThreadKind;
+import io.distfs.shared.sizing.DiskKind;
+import io.distfs.shared.sizing.Hardware;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -223,8 +225,10 @@ final class Disk {
             watch);
     try {
       fingerprint = watch.get(admission::fingerprint);
-      return new OpenDisk(
-          path, context, directory, BlockStore.openInBackground(directory, sizes, id), marks);
+      DiskKind kind = watch.get(() -> Hardware.diskOf(files.blocks()));
+      BlockStore store =
+          BlockStore.openInBackground(directory, sizes, id, Hardware.sizes().diskThreads(kind));
+      return new OpenDisk(new OpenDisk.Device(path, kind), context, directory, store, marks);
     } catch (IOException | RuntimeException | Error e) {
       directory.close();
       throw e;

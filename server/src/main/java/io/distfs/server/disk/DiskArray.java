@@ -16,6 +16,7 @@ import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.message.BlockPiece;
 import io.distfs.shared.runtime.Scheduler;
+import io.distfs.shared.sizing.Hardware;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -353,6 +354,16 @@ public final class DiskArray implements BlockStorage {
         used,
         Math.max(0, total - used),
         Math.max(blocks, before == moves.get() ? 0 : 1));
+  }
+
+  /** How many repair copies the disks take at once while they serve clients. Does not block. */
+  public int busyRepairCopies() {
+    int ofDisks =
+        disks.open().stream()
+            .filter(OpenDisk::acceptsBlocks)
+            .mapToInt(OpenDisk::busyRepairCopies)
+            .sum();
+    return Math.clamp(ofDisks, 1, Hardware.sizes().busyRepairCopiesMax());
   }
 
   /** See {@link BlockStore#listIdleFiles}. */

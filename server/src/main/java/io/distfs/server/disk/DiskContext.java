@@ -16,9 +16,9 @@ final class DiskContext {
   static final Path BUILT_IN = Path.of("blocks");
 
   /**
-   * Each hung disk keeps one thread for each caller that it had, of which there are fewer than 64.
+   * Each hung disk keeps one thread for each caller that it had, of which there are fewer than 128.
    */
-  private static final int WORKERS_MAX = 64 * DiskStatus.DISKS_MAX;
+  private static final int WORKERS_MAX = 128 * DiskStatus.DISKS_MAX;
 
   final Disks.Parts parts;
   final DiskList list;

@@ -12,6 +12,8 @@ import io.distfs.shared.metrics.Metrics;
 import io.distfs.shared.runtime.Futures;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.runtime.ThreadKind;
+import io.distfs.shared.sizing.DiskKind;
+import io.distfs.shared.sizing.Hardware;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -36,16 +38,16 @@ import org.slf4j.LoggerFactory;
 final class OpenDisk {
   private static final Logger LOG = LoggerFactory.getLogger(OpenDisk.class);
   private static final int SEALED_FILES_MAX = 3;
-  private static final int THREADS = 4;
   private static final int READS_QUEUED_MAX = 1024;
 
   private final Path path;
+  private final int busyRepairCopies;
   private final DiskContext context;
   private final WatchedDirectory directory;
   private final BlockStore store;
   private final MarkWriter marks;
-  private final MeasuredPool readers = pool("distfs-block-read-", READS_QUEUED_MAX);
-  private final MeasuredPool writers = pool("distfs-block-write-", BlockStore.WRITERS_MAX);
+  private final MeasuredPool readers;
+  private final MeasuredPool writers;
 
   /** What releases the caller, for each {@link #call} whose work has not ended. */
   private final Set<Runnable> calls = ConcurrentHashMap.newKeySet();
@@ -61,18 +63,25 @@ final class OpenDisk {
   private volatile String drainObstacle = "";
   private long errorsCounted;
 
+  /** A disk as it is listed, and its kind, which sizes the pools. */
+  record Device(Path path, DiskKind kind) {}
+
   /** Takes over a store that is being opened in that directory. */
   OpenDisk(
-      Path path,
+      Device device,
       DiskContext context,
       WatchedDirectory directory,
       BlockStore store,
       MarkWriter marks) {
-    this.path = path;
+    int threads = Hardware.sizes().diskThreads(device.kind());
+    this.path = device.path();
+    this.busyRepairCopies = Hardware.sizes().busyRepairCopies(device.kind());
     this.context = context;
     this.directory = directory;
     this.store = store;
     this.marks = marks;
+    this.readers = pool(threads, "distfs-block-read-", READS_QUEUED_MAX);
+    this.writers = pool(threads, "distfs-block-write-", BlockStore.WRITERS_MAX);
     store.onDamage(
         block -> {
           if (isInService()) {
@@ -81,10 +90,10 @@ final class OpenDisk {
         });
   }
 
-  private static MeasuredPool pool(String name, int queued) {
+  private static MeasuredPool pool(int threads, String name, int queued) {
     MeasuredPool pool =
         new MeasuredPool(
-            THREADS,
+            threads,
             new ArrayBlockingQueue<>(queued),
             Scheduler.current().threads(ThreadKind.DAEMON, name));
     int _ = pool.prestartAllCoreThreads();
@@ -109,10 +118,14 @@ final class OpenDisk {
 
   /** EAGAIN if all of them hang, which spares the client its timeout. */
   Executor readers() {
-    if (hung && readers.getActiveCount() == THREADS) {
+    if (hung && readers.getActiveCount() == readers.getMaximumPoolSize()) {
       throw unavailable();
     }
     return readers;
+  }
+
+  int busyRepairCopies() {
+    return busyRepairCopies;
   }
 
   MarkWriter marks() {

@@ -101,7 +101,7 @@ final class Dispatcher {
           break;
         }
         Action action = plan(next.getKey(), next.getValue(), state, cluster);
-        if (action != null && orders.admits(action)) {
+        if (action != null && orders.admits(action, cluster)) {
           boolean versioned = cluster.mode() != Topology.Mode.ADD_ONLY;
           begin(
               new Flight(action, next.getValue(), versioned, ports.nanoClock().getAsLong()),

@@ -5,6 +5,7 @@ import io.distfs.shared.fs.Location;
 import io.distfs.shared.fs.Stripe;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.message.StoreReport;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -37,13 +38,17 @@ final class Orders {
   }
 
   /** Ignores the action's own size, or small blocks would starve a large, more urgent one. */
-  boolean admits(Action action) {
+  boolean admits(Action action, Topology cluster) {
     return !stripes.contains(parentOf(action.row()))
-        && action.targets().stream()
-            .allMatch(
-                target ->
-                    counts.getOrDefault(target, 0) < BLOCKS_MAX
-                        && bytes.getOrDefault(target, 0L) < BYTES_MAX);
+        && cluster.nodes(action.targets()).stream().allMatch(this::hasCapacity);
+  }
+
+  /** The limits are those of one hard disk, and grow with the target's disks. */
+  private boolean hasCapacity(Node target) {
+    StoreReport store = target.store();
+    int copies = store == null ? 1 : store.repairCopies();
+    return counts.getOrDefault(target.id(), 0) < copies * BLOCKS_MAX
+        && bytes.getOrDefault(target.id(), 0L) < copies * BYTES_MAX;
   }
 
   void begin(Action action) {

@@ -13,9 +13,6 @@ final class CopyPace {
   /** A copy that hung for once must not keep all others waiting. */
   private static final long REST_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
-  /** All threads together then put as much load on the disk as one that never rests. */
-  private static final int REST = CopyService.THREADS - 1;
-
   private CopyPace() {}
 
   /**
@@ -24,11 +21,12 @@ final class CopyPace {
    * @param tookNanos how long the copy took
    * @param sinceClientNanos since when no client has asked for blocks
    * @param urgent whether the block is near to being lost, or an administrator waits for it
+   * @param share of its time that each thread may copy while clients are served
    */
-  static long rest(long tookNanos, long sinceClientNanos, boolean urgent) {
+  static long rest(long tookNanos, long sinceClientNanos, boolean urgent, double share) {
     if (urgent || sinceClientNanos > BUSY_NANOS) {
       return 0;
     }
-    return Math.min(REST_NANOS_MAX, REST * tookNanos);
+    return Math.min(REST_NANOS_MAX, (long) (tookNanos / share) - tookNanos);
   }
 }

@@ -6,33 +6,37 @@ import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.wire.Empty;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 
 /** Makes the copies of blocks that the leader orders from this server. Thread-safe. */
 public final class CopyService {
-  /**
-   * Threads that carry out orders. Each waits for an fsync, so this many small blocks share one.
-   */
-  public static final int THREADS = 16;
 
   private final Reclaimer reclaimer;
   private final ReplicaKeeper keeper;
   private final Executor pool;
   private final LongAdder bytes = new LongAdder();
   private final LongSupplier sinceClientNanos;
+  private final DoubleSupplier busyShare;
 
   /**
    * A service over these parts, which stay the caller's.
    *
    * @param pool a bounded one of platform threads, which rest between copies
    * @param sinceClientNanos how long ago a client last asked for blocks
+   * @param busyShare the share of the pool that may copy at once while clients are served
    */
   public CopyService(
-      Reclaimer reclaimer, ReplicaKeeper keeper, Executor pool, LongSupplier sinceClientNanos) {
+      Reclaimer reclaimer,
+      ReplicaKeeper keeper,
+      Executor pool,
+      LongSupplier sinceClientNanos,
+      DoubleSupplier busyShare) {
 
     this.reclaimer = reclaimer;
     this.keeper = keeper;
     this.pool = pool;
+    this.busyShare = busyShare;
     this.sinceClientNanos = sinceClientNanos;
   }
 
@@ -61,6 +65,8 @@ public final class CopyService {
     }
     long took = Scheduler.current().nanos() - begun;
     Scheduler.current()
-        .parkNanos(CopyPace.rest(took, sinceClientNanos.getAsLong(), order.urgent()));
+        .parkNanos(
+            CopyPace.rest(
+                took, sinceClientNanos.getAsLong(), order.urgent(), busyShare.getAsDouble()));
   }
 }

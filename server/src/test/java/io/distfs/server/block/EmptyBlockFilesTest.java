@@ -74,7 +74,7 @@ class EmptyBlockFilesTest {
   @Test
   void filesAreGivenBackWhileOthersWriteReadAndDelete() {
     Path record = SampleBlocks.record(directory);
-    ForcePool forces = new ForcePool();
+    ForcePool forces = new ForcePool(4);
     try (ExecutorService threads = Executors.newFixedThreadPool(WRITERS + 1);
         BlockStore store =
             BlockStore.open(

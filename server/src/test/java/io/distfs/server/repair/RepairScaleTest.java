@@ -185,6 +185,15 @@ class RepairScaleTest {
   }
 
   @Test
+  void ordersInFlightGrowWithTheTargetsDisks() {
+    SimulatedCluster cluster = cluster().fill(1_000, 1, 2);
+    cluster.server(3).repairCopies = 12;
+    cluster.ordersHang = true;
+    cluster.run(1);
+    assertThat(cluster.ordersSent).isEqualTo(12 * Orders.BLOCKS_MAX);
+  }
+
+  @Test
   void lastReplicasAreCopiedFirst() {
     SimulatedCluster cluster =
         cluster()

@@ -96,6 +96,7 @@ final class SimulatedCluster implements RepairSnapshot {
     boolean running = true;
     boolean inventoried = true;
     int uploads;
+    int repairCopies = 1;
     long uncommittedBlock;
     private long deletionsQueued;
     private long deletionsDone;
@@ -234,7 +235,9 @@ final class SimulatedCluster implements RepairSnapshot {
                     server.domain,
                     server.inventoried,
                     server.uploads,
-                    server.uncommittedBlock));
+                    server.uncommittedBlock,
+                    false,
+                    server.repairCopies));
   }
 
   private List<ClusterState.Member> reports() {

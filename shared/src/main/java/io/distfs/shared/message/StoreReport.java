@@ -12,6 +12,7 @@ import io.distfs.shared.Supported;
  * @param uncommittedBlock the ID of a stored block that its writer has yet to commit; 0 if it knows
  *     none
  * @param lacksDisk whether a disk is missing or failing, so that its space is not in the report
+ * @param repairCopies how many copies its disks take at once beside clients; 1 from older servers
  */
 @Supported
 public record StoreReport(
@@ -20,7 +21,19 @@ public record StoreReport(
     boolean inventoried,
     int uploads,
     long uncommittedBlock,
-    boolean lacksDisk) {
+    boolean lacksDisk,
+    int repairCopies) {
+  /** For one repair copy at a time. */
+  public StoreReport(
+      long epoch,
+      String domain,
+      boolean inventoried,
+      int uploads,
+      long uncommittedBlock,
+      boolean lacksDisk) {
+    this(epoch, domain, inventoried, uploads, uncommittedBlock, lacksDisk, 1);
+  }
+
   /** With all disks in service. */
   public StoreReport(
       long epoch, String domain, boolean inventoried, int uploads, long uncommittedBlock) {
@@ -29,6 +42,7 @@ public record StoreReport(
 
   /** The same of a server that lacks a disk. */
   public StoreReport lackingDisk() {
-    return new StoreReport(epoch, domain, inventoried, uploads, uncommittedBlock, true);
+    return new StoreReport(
+        epoch, domain, inventoried, uploads, uncommittedBlock, true, repairCopies);
   }
 }

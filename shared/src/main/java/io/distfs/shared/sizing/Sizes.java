@@ -1,5 +1,6 @@
 package io.distfs.shared.sizing;
 
+
 /**
  * The sizes of pools, caches and connections, as a pure function of the resources of a process. No
  * size falls below that of {@link #SMALL}, or shrinks with more resources. {@link Hardware#sizes}
@@ -78,6 +79,19 @@ public record Sizes(int cores, long memoryBytes) {
   /** The concurrent repair copies to one disk while it also serves clients. */
   public int busyRepairCopies(DiskKind disk) {
     return diskThreads(disk) / 4;
+  }
+
+  /** The same for all disks of a server together, since copies also take its cores. */
+  public int busyRepairCopiesMax() {
+    return Math.clamp(cores, 2, repairThreads() / 4);
+  }
+
+  /**
+   * The threads that make repair copies. Each waits for an fsync, so this many small blocks share
+   * one. Each may hold a block in memory.
+   */
+  public int repairThreads() {
+    return Math.clamp(Math.min(4L * cores, memoryBytes / (128 * MIB)), 16, 64);
   }
 
   /** The most threads that serve FUSE requests which do not block. */

@@ -112,8 +112,11 @@ final class HealingCodec {
     writer.flag(report.inventoried());
     writer.u31("uploads", report.uploads(), Integer.MAX_VALUE);
     writer.u63("uncommitted block", report.uncommittedBlock());
-    if (report.lacksDisk()) {
-      writer.flag(true);
+    if (report.lacksDisk() || report.repairCopies() > 1) {
+      writer.flag(report.lacksDisk());
+    }
+    if (report.repairCopies() > 1) {
+      writer.u8(report.repairCopies());
     }
   }
 
@@ -124,7 +127,8 @@ final class HealingCodec {
         reader.flag("inventoried"),
         reader.u31("uploads", Integer.MAX_VALUE),
         reader.u63("uncommitted block"),
-        reader.remaining() > 0 && reader.flag("lacks a disk"));
+        reader.remaining() > 0 && reader.flag("lacks a disk"),
+        reader.remaining() > 0 ? Math.max(1, reader.u8()) : 1);
   }
 
   static void writeStatuses(WireWriter writer, List<ServerStatus> statuses) {

@@ -65,6 +65,14 @@ class SizesTest {
   }
 
   @Test
+  void repairGrowsWithCoresAndMemory() {
+    List<Sizes> machines =
+        List.of(new Sizes(2, 64 * GIB), new Sizes(64, GIB), new Sizes(64, 64 * GIB));
+    assertThat(machines).map(Sizes::repairThreads).containsExactly(16, 16, 64);
+    assertThat(machines).map(Sizes::busyRepairCopiesMax).containsExactly(2, 4, 16);
+  }
+
+  @Test
   void openFilesFollowTheDescriptorLimit() {
     assertThat(Sizes.metadataOpenFiles(4096)).isEqualTo(1024);
     assertThat(Sizes.metadataOpenFiles(65_536)).isEqualTo(8192);

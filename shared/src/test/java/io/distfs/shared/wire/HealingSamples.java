@@ -51,6 +51,11 @@ final class HealingSamples {
         new Sample<>(
             "healing/report", report, ClusterCodec::encodeReport, ClusterCodec::decodeReport),
         new Sample<>(
+            "healing/report-of-many-disks",
+            report.withStore(new StoreReport(12, "rack-a", true, 2, BLOCK.value(), false, 12)),
+            ClusterCodec::encodeReport,
+            ClusterCodec::decodeReport),
+        new Sample<>(
             "healing/server-states",
             List.of(new ServerStatus(SERVER, ServerStatus.State.OUT, false)),
             states -> Decoding.encode(states, HealingCodec::writeStatuses),
