@@ -82,7 +82,7 @@ final class PlatformContract {
                               network,
                               log,
                               address,
-                              new SimulatedDisks(simulator.stream("disks"), 500_000)))
+                              new SimulatedDisks(simulator, "disks", 500_000)))
                   .toList(),
               born,
               directory);

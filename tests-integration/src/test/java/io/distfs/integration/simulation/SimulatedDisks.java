@@ -2,6 +2,7 @@ package io.distfs.integration.simulation;
 
 import io.distfs.server.block.FaultyDirectory;
 import io.distfs.server.block.FaultyMedium;
+import io.distfs.server.block.StaleLists;
 import io.distfs.server.block.format.Geometry;
 import io.distfs.server.block.medium.BlockFileDirectory;
 import io.distfs.server.tier.MoveWorker;
@@ -30,6 +31,7 @@ final class SimulatedDisks extends FileStore {
   private static final long TOTAL_BYTES = 64L << 30;
 
   private final Map<Path, FaultyDirectory> directories = new TreeMap<>();
+  private final Simulator simulator;
   private final RandomGenerator random;
   private final long fsyncNanos;
   private boolean isFull;
@@ -39,8 +41,9 @@ final class SimulatedDisks extends FileStore {
   /** Only shards: other writes are not read back, and rely on their replicas. */
   boolean garblesShards;
 
-  SimulatedDisks(RandomGenerator random, long fsyncNanos) {
-    this.random = random;
+  SimulatedDisks(Simulator simulator, String stream, long fsyncNanos) {
+    this.simulator = simulator;
+    this.random = simulator.stream(stream);
     this.fsyncNanos = fsyncNanos;
   }
 
@@ -57,12 +60,22 @@ final class SimulatedDisks extends FileStore {
     directory.usableBytes(isFull ? 0 : TOTAL_BYTES);
     directory.onUse(
         medium -> {
-          medium.onForce(
-              () -> Scheduler.current().parkNanos(random.nextLong(fsyncNanos / 2, 2 * fsyncNanos)));
+          medium.onForce(() -> fsync(medium));
           medium.garbleIf(bytes -> garblesShards && bytes >= PAGE_BYTES && isWritingShard());
           medium.failAfter(isBroken ? 0 : Integer.MAX_VALUE);
         });
     return directory;
+  }
+
+  /** Checks the list here, because after a crash repair would hide most blocks that it lacks. */
+  private void fsync(FaultyMedium medium) {
+    Scheduler.current().parkNanos(random.nextLong(fsyncNanos / 2, 2 * fsyncNanos));
+    if (StaleLists.isStale(medium)) {
+      simulator.fail(
+          new Violation(
+              Violation.Invariant.DURABILITY,
+              "a start would trust the stale block list of " + medium.name()));
+    }
   }
 
   void cutPower() {

@@ -33,7 +33,7 @@ final class SimulatedEnvironment implements InProcessCluster.Environment {
     List<HostPort> addresses = ids.stream().map(id -> Cluster.address(id.value())).toList();
     for (HostPort address : addresses) {
       network.assign(address, new Host(address.toString()));
-      var disks = new SimulatedDisks(network.simulator.stream("disks of " + address), FSYNC_NANOS);
+      var disks = new SimulatedDisks(network.simulator, "disks of " + address, FSYNC_NANOS);
       platforms.add(new SimulatedPlatform(network, log, address, disks));
     }
     return addresses;

@@ -76,7 +76,7 @@ final class SimulatedServer {
     cluster.network.assign(address, host);
     disks =
         new SimulatedDisks(
-            cluster.simulator.stream("disks of " + host), scenario.get(Knob.FSYNC_MICROS) * 1_000L);
+            cluster.simulator, "disks of " + host, scenario.get(Knob.FSYNC_MICROS) * 1_000L);
     platform = new SimulatedPlatform(cluster.network, cluster.log, address, disks);
     process = new SimulatedProcess(cluster.simulator, host.name, skew);
     process.kill();
