@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.server.block.BlockStore;
 import io.distfs.server.block.BlockStoreSettings;
+import io.distfs.server.block.format.BlockListCodec;
 import io.distfs.shared.checksum.Crc32c;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -15,14 +16,17 @@ import io.distfs.shared.maintenance.ScrubReport;
 import io.distfs.shared.maintenance.ScrubRequest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -162,6 +166,29 @@ class ScrubberTest {
                 true, (BLOCKS - 2L) * LENGTH, 0, -1, 2, 1, List.of(new BlockId(1)), ""));
     assertThat(reported).containsExactly(new BlockId(1));
     assertThat(store.contains(new BlockId(2))).isTrue();
+  }
+
+  @Test
+  void damagedBlockListIsFoundAndRewritten() throws IOException {
+    listIdleFiles();
+    try (FileChannel file =
+        FileChannel.open(folder.resolve("blocks/00000000.blk"), StandardOpenOption.WRITE)) {
+      assertThat(file.write(ByteBuffer.allocate(1), BlockListCodec.PAGE_OFFSET)).isOne();
+    }
+    long fsyncs = store.statistics().forces();
+
+    scrubber.poll(REQUEST);
+    scrubber.run();
+    listIdleFiles();
+
+    assertThat(store.statistics().forces()).isEqualTo(fsyncs + 2);
+  }
+
+  private void listIdleFiles() {
+    for (int i = 0; i < 2; i++) {
+      second += 60;
+      store.listIdleFiles(() -> TimeUnit.SECONDS.toNanos(second));
+    }
   }
 
   @Test
