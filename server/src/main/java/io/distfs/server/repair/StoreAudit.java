@@ -148,6 +148,7 @@ public final class StoreAudit {
             || now.caughtUp() != before.inputs().caughtUp()
             || isDraining();
     return search.hasManyArrivals()
+        || (search.awaitsCheck() && hasRested(before, PERIOD_NANOS_MIN))
         || (isUnsettled && hasRested(before, periodNanos))
         || (!now.equals(before.inputs())
             && hasRested(before, isUrgent ? PERIOD_NANOS_MIN : PERIOD_NANOS_MAX));
@@ -179,7 +180,7 @@ public final class StoreAudit {
     }
     // An adopted disk has more strays than one check takes: that is no reason to back off.
     periodNanos =
-        isUnsettled && !search.hasOverflowed()
+        isUnsettled && !search.isWalking() && !search.hasOverflowed()
             ? Math.min(PERIOD_NANOS_MAX, 2 * periodNanos)
             : PERIOD_NANOS_MIN;
     long ended = nanos();

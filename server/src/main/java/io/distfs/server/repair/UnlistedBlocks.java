@@ -24,6 +24,9 @@ final class UnlistedBlocks {
   /** Of one step, so at most 65,536 rows and as many blocks. */
   private static final int PAGES_MAX = 32;
 
+  /** After so many checks without progress, strays no longer hold up the walk. */
+  private static final int FRUITLESS_CHECKS_MAX = 8;
+
   private static final BlockId END = new BlockId(Long.MAX_VALUE);
 
   private final ServerId self;
@@ -33,6 +36,8 @@ final class UnlistedBlocks {
   private BlockId position = END;
   private long rowsWalked;
   private int arrivals;
+  private int straysLeft;
+  private int fruitlessChecks;
   private boolean hasOverflowed;
 
   /**
@@ -92,6 +97,8 @@ final class UnlistedBlocks {
     suspects.addAll(uncommitted);
     suspects.addAll(strays);
     arrivals = 0;
+    fruitlessChecks = isCrowded() && strays.size() >= straysLeft ? fruitlessChecks + 1 : 0;
+    straysLeft = strays.size();
     return new Found(uncommitted, strays);
   }
 
@@ -115,6 +122,18 @@ final class UnlistedBlocks {
     return !position.equals(END);
   }
 
+  /**
+   * Whether the walk waits for checks to clear suspects. An adopted disk has millions of strays,
+   * and would otherwise take one walk for each set of them that fits.
+   */
+  boolean awaitsCheck() {
+    return isWalking() && isCrowded() && fruitlessChecks < FRUITLESS_CHECKS_MAX;
+  }
+
+  private boolean isCrowded() {
+    return suspects.size() >= SUSPECTS_MAX / 2;
+  }
+
   long rowsWalked() {
     return rowsWalked;
   }
@@ -123,7 +142,7 @@ final class UnlistedBlocks {
   void walk(RepairSnapshot state) {
     List<BlockId> rowless = new ArrayList<>();
     BlockId reached = position;
-    for (int page = 0; page < PAGES_MAX && !reached.equals(END); page++) {
+    for (int page = 0; page < PAGES_MAX && !reached.equals(END) && !awaitsCheck(); page++) {
       reached = mergePage(state, reached, rowless::add);
     }
     sweep(rowless).forEach(this::suspect);

@@ -39,11 +39,18 @@ class UnlistedBlocksTest {
   }
 
   private void walk() {
+    walk(_ -> {});
+  }
+
+  private void walk(Consumer<BlockId> leader) {
     search.beginWalk();
     while (search.isWalking()) {
       long before = table.rowsRead;
       search.walk(table);
       assertThat(table.rowsRead - before).as("rows of a step").isLessThanOrEqualTo(65_536);
+      if (search.awaitsCheck()) {
+        search.check(table).strays().forEach(leader);
+      }
     }
   }
 
@@ -82,7 +89,18 @@ class UnlistedBlocksTest {
   }
 
   @Test
-  void tooManyStraysCallForAnotherWalkAndHideNoGarbage() {
+  void anyNumberOfStraysTakesOneWalkWhileTheLeaderSettlesThem() {
+    table.fill(100_000, 2);
+    store(100_000);
+
+    walk(stored::remove);
+
+    assertThat(search.check(table).strays()).hasSameSizeAs(stored);
+    assertThat(search.hasOverflowed()).isFalse();
+  }
+
+  @Test
+  void tooManyLastingStraysCallForAnotherWalkAndHideNoGarbage() {
     table.fill(70_000, 2);
     store(70_001);
 
