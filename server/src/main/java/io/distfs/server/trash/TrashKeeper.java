@@ -24,6 +24,7 @@ import io.distfs.shared.message.TrashChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -42,6 +43,10 @@ public final class TrashKeeper implements Task {
   private static final Logger LOG = LoggerFactory.getLogger(TrashKeeper.class);
 
   private static final long RETRY_SECONDS = 5;
+
+  /** A sweep that is repeated for a blocked item rests so many times as long as it has read. */
+  private static final int REST_FACTOR = 20;
+
   private static final String LEASED =
       "an unresponsive mount has a write lease on it; resume that mount, or see 'distfs mounts' and evict it";
 
@@ -68,6 +73,7 @@ public final class TrashKeeper implements Task {
   private long purgedSequence = TrashSweep.NOTHING_EARLY;
   private boolean sweepFailed;
   private long sweepEndedSeconds;
+  private long sweepReadNanos;
   private volatile boolean hasTrash;
   private volatile String obstacle = "";
 
@@ -185,7 +191,9 @@ public final class TrashKeeper implements Task {
       return false;
     }
     wasBlocked = false;
+    long began = parts.nanoClock().getAsLong();
     TrashChange.Purge batch = read(pass::next).orElseThrow();
+    sweepReadNanos += parts.nanoClock().getAsLong() - began;
     sweepFailed |= wasBlocked;
     sweepFailed |= !batch.items().isEmpty() && !commit(purges, batch);
     if (pass.isDone()) {
@@ -209,7 +217,7 @@ public final class TrashKeeper implements Task {
     purgedSequence =
         finished != null && early.decide(finished) ? finished.sequence() : TrashSweep.NOTHING_EARLY;
     boolean isDaily = sweep == null || sweep.isOutdated(now);
-    boolean isRested = Math.abs(now - sweepEndedSeconds) >= RETRY_SECONDS;
+    boolean isRested = Math.abs(now - sweepEndedSeconds) >= retrySeconds(trash);
     boolean isAsked = trash.request().open() && hasArrived(trash, trash.request().sequence());
     if (trash.request().open() && trash.request().part() != null && !isAsked) {
       return null; // its removals are not dropped on the way, so they must have arrived
@@ -236,7 +244,14 @@ public final class TrashKeeper implements Task {
     }
     sweep = pass;
     sweepFailed = false;
+    sweepReadNanos = 0;
     return pass;
+  }
+
+  private long retrySeconds(TrashState trash) {
+    boolean isRepetition = sweep != null && sweep.request().number() == trash.request().number();
+    return RETRY_SECONDS
+        + (isRepetition ? TimeUnit.NANOSECONDS.toSeconds(REST_FACTOR * sweepReadNanos) : 0);
   }
 
   /** Whether the orphans up to a number have come into the trash, but for those that are open. */

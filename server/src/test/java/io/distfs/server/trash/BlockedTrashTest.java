@@ -84,6 +84,23 @@ class BlockedTrashTest {
   }
 
   @Test
+  void longSweepRestsBeforeItIsRepeatedForOneFileUnlessAUserAsks() {
+    trash.settle();
+    trash.blocked.add(stuck);
+    trash.nanosPerRead = Duration.ofSeconds(10).toNanos();
+    trash.clockAheadSeconds += Duration.ofDays(9).toSeconds();
+    task.round();
+    trash.blocked.clear();
+
+    roundAfterAMinute();
+    assertThat(trash.tree(TrashScenario.TODAY)).containsOnlyKeys("f37");
+
+    trash.fs.ok(new Mutation.Trash(new TrashChange.Empty(0)));
+    task.round();
+    assertThat(trash.tree(".trash")).isEmpty();
+  }
+
+  @Test
   void fileThatIsStillOpenIsNoProblem() {
     trash.blocked.add(stuck);
     trash.settle(stuck);

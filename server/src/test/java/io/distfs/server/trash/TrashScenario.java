@@ -55,6 +55,7 @@ final class TrashScenario {
   final Set<InodeId> unreleased = new HashSet<>();
 
   long nanos;
+  long nanosPerRead;
   boolean commitsFail;
   long clockAheadSeconds;
   Space space = new Space(1000, 500);
@@ -73,7 +74,10 @@ final class TrashScenario {
   TrashKeeper newKeeper() {
     return new TrashKeeper(
         new TrashKeeper.Parts(
-            store::snapshot,
+            () -> {
+              nanos += nanosPerRead;
+              return store.snapshot();
+            },
             this::commit,
             inodes -> inodes.stream().anyMatch(blocked::contains),
             () -> space,
