@@ -77,6 +77,7 @@ public record CloseOrder(boolean awaitsAll, @Nullable InodeId resized, @Nullable
           Mutation.Heal _,
           Mutation.Pack _,
           Mutation.SaveWalk _,
+          Mutation.IndexReferences _,
           Mutation.Storage _,
           Mutation.GrantRepack _,
           Mutation.Repack _,

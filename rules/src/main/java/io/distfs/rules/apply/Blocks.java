@@ -12,6 +12,7 @@ import io.distfs.rules.row.ReclaimCodec;
 import io.distfs.rules.row.ReclaimTable;
 import io.distfs.rules.row.Refusal;
 import io.distfs.rules.row.SavingsRow;
+import io.distfs.rules.row.SparseTable;
 import io.distfs.rules.row.Table;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.BlockInfo;
@@ -55,7 +56,7 @@ final class Blocks {
   /** Deletes a duplicate. Like a repacked block, it stays a moment for readers with a stale map. */
   static void replaceByAlias(Transition transition, BlockRecord duplicate, BlockId original) {
     BlockInfo info = duplicate.info();
-    remove(transition, info, true);
+    remove(transition, duplicate, true);
     new Alias(info.block(), original, duplicate.references()).write(transition.transaction());
     addReferences(transition, original, 1);
     SavingsRow.add(transition.transaction(), 0, info.logicalLength(), 0);
@@ -86,7 +87,7 @@ final class Blocks {
       put(transition, record.withReferences(record.references() - count));
       return true;
     }
-    remove(transition, record.info(), repacked);
+    remove(transition, record, repacked);
     return false;
   }
 
@@ -105,8 +106,10 @@ final class Blocks {
     return drop(transition, rest.original(), 1, repacked);
   }
 
-  private static void remove(Transition transition, BlockInfo block, boolean repacked) {
+  private static void remove(Transition transition, BlockRecord record, boolean repacked) {
+    BlockInfo block = record.info();
     MetaTransaction transaction = transition.transaction();
+    SparseTable.remove(transaction, record);
     transaction.delete(Table.BLOCK, Keys.of(block.block().value()));
     transition.counters().blocks--;
     transition.freed(block.length());

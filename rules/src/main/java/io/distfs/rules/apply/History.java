@@ -9,6 +9,7 @@ import io.distfs.rules.row.Pin;
 import io.distfs.rules.row.StoredSettings;
 import io.distfs.rules.row.Table;
 import io.distfs.rules.row.Versioning;
+import io.distfs.shared.fs.Extent;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.setting.SettingsOwner;
 
@@ -67,9 +68,10 @@ final class History implements Versioning {
     MetaTransaction transaction = transition.transaction();
     Table table = HistoryKey.table(historyKey);
     if (table == Table.EXTENT) {
-      Blocks.dropReference(
-          transition,
-          HistoryKey.extent(historyKey, Pin.historyRow(transaction, historyKey)).block());
+      Extent extent = HistoryKey.extent(historyKey, Pin.historyRow(transaction, historyKey));
+      if (Blocks.dropReference(transition, extent.block())) {
+        transition.noteChurn(HistoryKey.inode(historyKey), 0);
+      }
     } else if (table == Table.INLINE) {
       transition.counters().inlineBytes -= pin.bytes();
     } else if (table == Table.COOKIE) {

@@ -6,6 +6,7 @@ import io.distfs.rules.row.Level;
 import io.distfs.rules.row.LinkIndex;
 import io.distfs.rules.row.MetaTransaction;
 import io.distfs.rules.row.NumberCodec;
+import io.distfs.rules.row.ReferenceBackfill;
 import io.distfs.rules.row.Refusal;
 import io.distfs.rules.row.Table;
 import io.distfs.shared.error.Errno;
@@ -31,6 +32,8 @@ final class LevelRule {
     if (transition.level() < Level.DATA_SERVICES && level >= Level.DATA_SERVICES) {
       transaction.put(Table.META, Keys.META_LINK_INDEX, LinkIndex.start());
     }
+    ReferenceBackfill.beginIfNeeded(
+        transaction, transition.level(), level, transition.counters().blocks);
     return new Result.None();
   }
 }

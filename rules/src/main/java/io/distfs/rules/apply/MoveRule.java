@@ -1,6 +1,7 @@
 package io.distfs.rules.apply;
 
 import io.distfs.rules.row.BlockRecord;
+import io.distfs.rules.row.BlockRow;
 import io.distfs.rules.row.Keys;
 import io.distfs.rules.row.Refusal;
 import io.distfs.rules.row.RepackGrant;
@@ -98,7 +99,7 @@ final class MoveRule {
     Blocks.queueReplicas(transition, old.info(), false);
     MovedBlocks.release(transition, old.info(), true);
     MovedBlocks.acquire(transition, target);
-    Blocks.put(transition, new BlockRecord(target, old.references(), old.version() + 1, List.of()));
+    Blocks.put(transition, old.withRow(new BlockRow(target, old.version() + 1, List.of())));
   }
 
   private static boolean isSafe(Transition transition, BlockInfo old, BlockInfo target) {

@@ -1,6 +1,7 @@
 package io.distfs.rules.apply;
 
 import io.distfs.rules.row.BlockRecord;
+import io.distfs.rules.row.BlockRow;
 import io.distfs.rules.row.Keys;
 import io.distfs.rules.row.StorageTable;
 import io.distfs.rules.row.Table;
@@ -70,10 +71,7 @@ final class MovedBlocks {
     BlockRecord old = transition.records().referenced(block);
     Blocks.put(
         transition,
-        new BlockRecord(
-            old.info().at(location, old.info().servers()),
-            old.references(),
-            old.version(),
-            old.bad()));
+        old.withRow(
+            new BlockRow(old.info().at(location, old.info().servers()), old.version(), old.bad())));
   }
 }

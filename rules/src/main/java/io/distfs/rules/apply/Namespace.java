@@ -6,6 +6,7 @@ import io.distfs.rules.row.Applied;
 import io.distfs.rules.row.Containment;
 import io.distfs.rules.row.HotRecords;
 import io.distfs.rules.row.Keys;
+import io.distfs.rules.row.Level;
 import io.distfs.rules.row.MetaStore;
 import io.distfs.rules.row.MetaTransaction;
 import io.distfs.rules.row.Records;
@@ -46,6 +47,7 @@ public final class Namespace {
   private volatile ServerStates serverStates;
   private BitSet repetitions = new BitSet();
   private Map<InodeId, Long> churn = Map.of();
+  private List<DataEvent> events = List.of();
   private volatile int level;
 
   /**
@@ -126,6 +128,10 @@ public final class Namespace {
       transition.settleUsage();
     }
     transaction.mark();
+    if (transition.records().level() >= Level.SCALE) { // also in the entry that raises it
+      ReferenceRule.endEntry(transition);
+      RowEvents.collect(transaction, transition.events());
+    }
     transaction.put(Table.META, Keys.META_COUNTERS, transition.counters().encode());
     Reservations.writeCounter(transaction, transition.counters());
     transaction.put(Table.META, Keys.META_APPLIED, new Applied(index, now).encode());
@@ -140,6 +146,7 @@ public final class Namespace {
     repetitions = repeated;
     quotaRecalls = transition.quotas().recalls();
     churn = transition.churn();
+    events = transition.events();
     return outcomes;
   }
 
@@ -154,6 +161,11 @@ public final class Namespace {
    */
   public Map<InodeId, Long> churn() {
     return churn;
+  }
+
+  /** Those of the last entry. */
+  public List<DataEvent> events() {
+    return events;
   }
 
   /** The write leases to recall after the last entry. */

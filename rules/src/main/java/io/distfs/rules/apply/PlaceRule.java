@@ -1,6 +1,7 @@
 package io.distfs.rules.apply;
 
 import io.distfs.rules.row.BlockRecord;
+import io.distfs.rules.row.BlockRow;
 import io.distfs.rules.row.Level;
 import io.distfs.rules.row.Refusal;
 import io.distfs.shared.error.Errno;
@@ -8,6 +9,7 @@ import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Result;
+import java.util.List;
 
 /** Copies of blocks were made or given up: their rows name other servers from now on. Stateless. */
 final class PlaceRule {
@@ -34,7 +36,7 @@ final class PlaceRule {
       wanted = Math.max(wanted, placement.after().size());
     }
     BlockInfo placed = row.withServers(placement.after(), wanted);
-    Blocks.put(transition, new BlockRecord(placed, record.references()));
+    Blocks.put(transition, record.withRow(new BlockRow(placed, 0, List.of())));
     for (ServerId server : placement.before()) {
       if (!placement.after().contains(server) && transition.cluster().server(server) != null) {
         Blocks.queueReclaim(transition, server, row.block());

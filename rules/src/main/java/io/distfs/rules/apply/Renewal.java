@@ -10,8 +10,10 @@ import io.distfs.rules.row.LinkIndex;
 import io.distfs.rules.row.Members;
 import io.distfs.rules.row.MembersCodec;
 import io.distfs.rules.row.MetaStore;
+import io.distfs.rules.row.MetaTransaction;
 import io.distfs.rules.row.NumberCodec;
 import io.distfs.rules.row.Records;
+import io.distfs.rules.row.ReferenceBackfill;
 import io.distfs.rules.row.Table;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.ServerInfo;
@@ -72,7 +74,10 @@ public final class Renewal {
         records.level() < Level.DATA_SERVICES
             ? LinkIndex.start()
             : store.get(Table.META, Keys.META_LINK_INDEX);
-    store.write(
+    MetaTransaction backfill = new MetaTransaction(store);
+    ReferenceBackfill.beginIfNeeded(backfill, records.level(), Level.HIGHEST, counters.blocks);
+    List<MetaStore.Change> changes = new ArrayList<>(backfill.changes());
+    changes.addAll(
         List.of(
             meta(Keys.META_APPLIED, next.encode()),
             meta(Keys.META_FORMAT, NumberCodec.encode(Level.format(Level.HIGHEST))),
@@ -83,6 +88,7 @@ public final class Renewal {
             meta(Keys.META_FORMER, FormerClustersCodec.encode(former)),
             new MetaStore.Change(Table.META, Keys.META_SERVER_STATES, null),
             new MetaStore.Change(Table.META, Keys.META_LOG_ENDS, null))); // logs begin anew
+    store.write(changes);
   }
 
   /** Whose place the one that is left has, or was about to take, does not come back. */

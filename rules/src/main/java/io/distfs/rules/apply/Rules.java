@@ -87,6 +87,7 @@ final class Rules {
       case Mutation.MarkStale wish -> Sessions.markStale(transition, wish);
       case Mutation.ResumeSession _ -> Sessions.resume(transition);
       case Mutation.SetSessionMode wish -> Sessions.setMode(transition, wish.mode());
+      case Mutation.IndexReferences _ -> ReferenceRule.backfill(transition);
       case Mutation.SaveWalk save -> WalkRule.save(transition, save);
       case Mutation.CountUsage _ -> UsageCountRule.advance(transition);
       case Mutation.Members wish -> MemberRule.change(transition, wish.change());

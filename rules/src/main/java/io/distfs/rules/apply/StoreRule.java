@@ -1,6 +1,7 @@
 package io.distfs.rules.apply;
 
 import io.distfs.rules.row.BlockRecord;
+import io.distfs.rules.row.BlockRow;
 import io.distfs.rules.row.Keys;
 import io.distfs.rules.row.LocationField;
 import io.distfs.rules.row.MetaTransaction;
@@ -121,8 +122,7 @@ final class StoreRule {
     if (old != null && old.info().location().equals(found.marked(!found.isBad()))) {
       Blocks.put(
           transition,
-          new BlockRecord(
-              old.info().at(found, List.of()), old.references(), old.version() + 1, List.of()));
+          old.withRow(new BlockRow(old.info().at(found, List.of()), old.version() + 1, List.of())));
     }
   }
 

@@ -51,6 +51,7 @@ public final class Transition {
   private final Map<InodeId, Inode> inodes = new HashMap<>();
   private final List<Inode> dirty = new ArrayList<>();
   private final Map<InodeId, Long> churn = new HashMap<>();
+  private final List<DataEvent> events = new ArrayList<>();
   private Counters counters;
   private Counters countersBefore;
   private @Nullable SessionState session;
@@ -230,6 +231,11 @@ public final class Transition {
     return churn;
   }
 
+  /** {@link Namespace#events}, to be added to. */
+  List<DataEvent> events() {
+    return events;
+  }
+
   /** The command cuts one more piece of a file: E2BIG if it is one too many. */
   void countCut() {
     Refusal.when(++cuts > Limits.CUTS_PER_COMMAND_MAX, Errno.E2BIG);
@@ -294,6 +300,7 @@ public final class Transition {
       if (promised || !withheld.contains(inode.id)) {
         countAsWritten(inode.id);
       }
+      noteMove(inode);
       byte[] key = Keys.of(inode.id);
       if (inode.inPlace) {
         transaction.putInPlace(
@@ -303,6 +310,14 @@ public final class Transition {
       }
     }
     forget();
+  }
+
+  private void noteMove(Inode inode) {
+    boolean hasMoved =
+        inode.nlink > 0 && inode.formerParent >= 0 && inode.formerParent != inode.parent;
+    if (hasMoved && level >= Level.SCALE && (inode.isDirectory() || inode.allocatedBytes > 0)) {
+      events.add(new DataEvent.Moved(inode.id, inode.formerParent));
+    }
   }
 
   /** Checks and books what the command adds. Returns the inodes that must not be leased. */
@@ -342,6 +357,7 @@ public final class Transition {
     if (inode == null) {
       inode = records.inode(id);
       if (inode != null) {
+        inode.formerParent = inode.nlink == 0 ? 0 : inode.parent;
         inodes.put(id, inode);
       }
     }

@@ -39,6 +39,7 @@ public final class Verifier {
       new LockCheck(inspection).run();
       new TrashCheck(inspection).run();
       SettingsCheck.check(inspection);
+      ReferenceCheck.check(inspection);
       new UsageCheck(inspection).run();
       new AccessCheck(inspection).run();
       return List.copyOf(inspection.problems());

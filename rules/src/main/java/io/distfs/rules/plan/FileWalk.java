@@ -8,6 +8,7 @@ import io.distfs.rules.query.StoredExtents;
 import io.distfs.rules.row.Alias;
 import io.distfs.rules.row.BlockRecord;
 import io.distfs.rules.row.Containment;
+import io.distfs.rules.row.FileRange;
 import io.distfs.rules.row.HistoryKey;
 import io.distfs.rules.row.Inode;
 import io.distfs.rules.row.InodeCodec;
@@ -19,18 +20,24 @@ import io.distfs.rules.row.SegmentCodec;
 import io.distfs.rules.row.SegmentScan;
 import io.distfs.rules.row.Table;
 import io.distfs.shared.fs.BlockInfo;
+import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.fs.InlineSegment;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.id.SnapshotIds;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Visits the data of all files, lowest inode first, and then the data that only snapshots keep.
- * Each step reads a bounded page from a new view of the state, so a walk of hours pins no old rows.
- * Not thread-safe.
+ * Visits the data in some ranges of files, lowest inode first, and then the data that only
+ * snapshots keep. Each step reads a bounded page from a new view of the state, so a walk of hours
+ * pins no old rows. Not thread-safe.
  */
 public final class FileWalk {
   private static final int ROWS_PER_PAGE = 2048;
@@ -40,9 +47,13 @@ public final class FileWalk {
 
   private final InodeId selected;
   private final Visitor visitor;
-  private long nextInode;
-  private long nextOffset;
-  private byte @Nullable [] nextHistoryKey;
+  private final List<FileRange> ranges;
+  private boolean isInHistory;
+  private int rangeIndex;
+
+  /** Where the current range continues, in EXTENT or HISTORY; null at its start. */
+  private byte @Nullable [] nextKey;
+
   private int rowsLeft;
 
   /** What keeps a file's data. */
@@ -56,7 +67,20 @@ public final class FileWalk {
 
   /** A file that has data. */
   public record File(
-      InodeId inode, Role role, StoragePolicy policy, Timestamp ctime, long contentVersion) {}
+      InodeId inode, Role role, StoragePolicy policy, Timestamp ctime, long contentVersion) {
+    /** Of a live inode, or one in a snapshot. */
+    static File of(Inode inode, StoragePolicies policies) {
+      boolean isLive = !SnapshotIds.isVirtual(inode.id);
+      if (isLive && inode.nlink == 0) {
+        return new File(
+            inode.id, Role.REMOVED, StoragePolicy.NONE, inode.ctime, inode.contentVersion);
+      }
+      StoragePolicy policy = policies.of(inode);
+      Role live = policy.isInTrash() ? Role.TRASH : Role.LIVE;
+      return new File(
+          inode.id, isLive ? live : Role.SNAPSHOT, policy, inode.ctime, inode.contentVersion);
+    }
+  }
 
   /** What a walk tells. */
   public interface Visitor {
@@ -68,7 +92,7 @@ public final class FileWalk {
       return false;
     }
 
-    /** Inline data: all of a live file, or one row of the history. */
+    /** Inline data: all of a live file in the range, or one row of the history. */
     void inline(File file, List<InlineSegment> segments);
 
     /** One extent, and the rows that it references. */
@@ -83,10 +107,46 @@ public final class FileWalk {
    */
   public record Target(BlockInfo block, long references, long aliasReferences) {}
 
-  /** With the directory for {@link StoragePolicy#isSelected}. */
+  /** Over all files, with the directory for {@link StoragePolicy#isSelected}. */
   public FileWalk(InodeId selected, Visitor visitor) {
+    this(selected, visitor, List.of(FileRange.ALL));
+  }
+
+  /** Over the segments that end in these ranges, which ascend and are disjoint. */
+  public FileWalk(InodeId selected, Visitor visitor, List<FileRange> ranges) {
     this.selected = selected;
     this.visitor = visitor;
+    this.ranges = ranges;
+  }
+
+  /** Where an unfinished walk over all files continues: 1 if in the history, else 0, and a key. */
+  public ByteString position() {
+    byte[] key = nextKey == null ? Keys.FIRST : nextKey;
+    return ByteString.wrap(
+        ByteBuffer.allocate(1 + key.length).put((byte) (isInHistory ? 1 : 0)).put(key).array());
+  }
+
+  /** Continues at a {@link #position}; the empty one is the start. */
+  public void seek(ByteString position) {
+    byte[] bytes = position.toByteArray();
+    isInHistory = bytes.length > 0 && bytes[0] == 1;
+    nextKey = bytes.length > 1 ? Arrays.copyOfRange(bytes, 1, bytes.length) : null;
+  }
+
+  /** In a walk over all files, passes the live ones before the next with inline data. */
+  public void skipToInline(MetaReader reader) {
+    if (!isInHistory) {
+      try (MetaReader.Cursor rows =
+          reader.scan(Table.INLINE, nextKey == null ? Keys.FIRST : nextKey, Keys.END)) {
+        isInHistory = !rows.next();
+        nextKey = isInHistory ? null : Keys.of(Keys.numberAt(rows.key(), 0), 0);
+      }
+    }
+  }
+
+  /** The part of a file that is being visited; for a visitor to call. */
+  public FileRange rangeOf(File file) {
+    return ranges.get(rangeIndex).within(SnapshotIds.live(file.inode));
   }
 
   /** Visits the next page, and returns whether the walk goes on. */
@@ -94,26 +154,43 @@ public final class FileWalk {
     rowsLeft = ROWS_PER_PAGE;
     Records records = new Records(reader);
     StoragePolicies policies = new StoragePolicies(reader, selected);
-    if (nextHistoryKey == null) {
-      if (stepLive(records, policies)) {
+    if (!isInHistory) {
+      if (stepRanges(range -> stepLive(records, policies, range))) {
         return true;
       }
-      nextHistoryKey = Keys.FIRST;
+      isInHistory = true;
+      rangeIndex = 0;
     }
-    return stepHistory(records, policies, nextHistoryKey);
+    Containment containment = new Containment(reader);
+    return containment.counters().stored() > 0
+        && stepRanges(range -> stepHistory(containment, policies, range));
   }
 
-  private boolean stepLive(Records records, StoragePolicies policies) {
-    try (MetaReader.Cursor rows = records.reader().scan(Table.INODE, Keys.of(nextInode), Keys.END);
-        InodeRows extents = new InodeRows(records.reader(), Table.EXTENT);
-        InodeRows inline = new InodeRows(records.reader(), Table.INLINE)) {
+  /** Returns true, like the methods for one range, if the page ends before their rows do. */
+  private boolean stepRanges(Predicate<FileRange> stepRange) {
+    for (; rangeIndex < ranges.size(); rangeIndex++) {
+      if (rowsLeft-- <= 0 || stepRange.test(ranges.get(rangeIndex))) {
+        return true;
+      }
+      nextKey = null;
+    }
+    return false;
+  }
+
+  private boolean stepLive(Records records, StoragePolicies policies, FileRange range) {
+    FileRange rest = nextKey == null ? range : range.startingAt(FileRange.Position.ofKey(nextKey));
+    try (MetaReader.Cursor rows =
+            records
+                .reader()
+                .scan(Table.INODE, Keys.of(rest.from().inode()), Keys.of(rest.to().inode() + 1));
+        InodeRows extents = new InodeRows(records.reader(), Table.EXTENT, rest.to().key());
+        InodeRows inline = new InodeRows(records.reader(), Table.INLINE, rest.to().key())) {
       while (rows.next()) {
         Inode inode = InodeCodec.decode(new InodeId(Keys.numberAt(rows.key(), 0)), rows.value());
-        nextOffset = inode.id.value() == nextInode ? nextOffset : 0;
-        nextInode = inode.id.value();
+        nextKey = rest.within(inode.id).from().key();
         if (rowsLeft-- <= 0
             || (inode.allocatedBytes > 0
-                && !visitLive(records, inode, policies, extents, inline))) {
+                && !visitLive(records, inode, File.of(inode, policies), extents, inline))) {
           return true;
         }
       }
@@ -123,15 +200,12 @@ public final class FileWalk {
 
   /** Returns false if the page ends within the file. */
   private boolean visitLive(
-      Records records, Inode inode, StoragePolicies policies, InodeRows extents, InodeRows inline) {
-    StoragePolicy policy = inode.nlink == 0 ? StoragePolicy.NONE : policies.of(inode);
-    Role role = inode.nlink == 0 ? Role.REMOVED : policy.isInTrash() ? Role.TRASH : Role.LIVE;
-    File file = new File(inode.id, role, policy, inode.ctime, inode.contentVersion);
+      Records records, Inode inode, File file, InodeRows extents, InodeRows inline) {
     if (inode.allocatedBytes > inode.inlineBytes
         && visitor.wantsExtents(file)
         && !extents.visit(
-            nextInode,
-            nextOffset,
+            inode.id.value(),
+            FileRange.Position.ofKey(Objects.requireNonNull(nextKey)).offset(),
             (key, value) -> visitExtent(records, file, StoredExtents.decode(key, value)))) {
       return false;
     }
@@ -139,12 +213,14 @@ public final class FileWalk {
       List<InlineSegment> segments = new ArrayList<>();
       boolean _ =
           inline.visit(
-              nextInode,
-              0,
+              inode.id.value(),
+              rangeOf(file).from().offset(),
               (key, value) ->
                   segments.add(SegmentCodec.decodeInline(SegmentScan.lastByte(key), value)));
       rowsLeft -= segments.size() + inode.inlineBytes / BYTES_PER_ROW;
-      visitor.inline(file, segments);
+      if (!segments.isEmpty()) {
+        visitor.inline(file, segments);
+      }
     }
     return true;
   }
@@ -153,23 +229,41 @@ public final class FileWalk {
     if (rowsLeft-- <= 0) {
       return false;
     }
-    nextOffset = extent.end();
+    nextKey = Keys.of(file.inode.value(), extent.end());
     visitor.extent(file, extent, targetOf(records, extent));
     return true;
   }
 
-  private boolean stepHistory(Records records, StoragePolicies policies, byte[] from) {
-    Containment containment = new Containment(records.reader());
+  /**
+   * An inode's inline rows follow all its extents, so those of the range's last file need a scan of
+   * their own.
+   */
+  private boolean stepHistory(Containment containment, StoragePolicies policies, FileRange range) {
+    FileRange last = range.within(new InodeId(range.to().inode()));
+    return scanHistory(containment, policies, Table.EXTENT, range)
+        || scanHistory(containment, policies, Table.INLINE, last);
+  }
+
+  private boolean scanHistory(
+      Containment containment, StoragePolicies policies, Table bounding, FileRange range) {
+    byte[] start = HistoryKey.bound(bounding, range.from().key());
+    byte[] from = nextKey != null && Arrays.compareUnsigned(nextKey, start) > 0 ? nextKey : start;
+    byte[] to = HistoryKey.bound(bounding, range.to().key());
+    if (Arrays.compareUnsigned(from, to) >= 0) {
+      return false;
+    }
+    Records records = new Records(containment.reader());
     Records snapshots = new Records(new SnapshotReader(records.reader(), containment));
-    try (MetaReader.Cursor rows = records.reader().scan(Table.HISTORY, from, Keys.END)) {
+    try (MetaReader.Cursor rows = records.reader().scan(Table.HISTORY, from, to)) {
       while (rows.next()) {
         byte[] key = rows.key();
         if (rowsLeft-- <= 0) {
-          nextHistoryKey = key;
+          nextKey = key;
           return true;
         }
         Table table = HistoryKey.table(key);
-        if (table == Table.EXTENT || table == Table.INLINE) {
+        if ((table == Table.EXTENT || table == Table.INLINE)
+            && !FileRange.Position.ofKey(HistoryKey.liveKey(key)).isBefore(range.from())) {
           byte[] value = rows.value();
           InodeId id = HistoryExtents.file(containment, key, value);
           Inode inode = id == null ? null : snapshots.inode(id);
@@ -177,12 +271,7 @@ public final class FileWalk {
               inode == null
                   ? new File(
                       HistoryKey.inode(key), Role.REMOVED, StoragePolicy.NONE, Timestamp.EPOCH, 0)
-                  : new File(
-                      inode.id,
-                      Role.SNAPSHOT,
-                      policies.of(inode),
-                      inode.ctime,
-                      inode.contentVersion);
+                  : File.of(inode, policies);
           visitHistory(records, file, key, value);
         }
       }

@@ -80,7 +80,8 @@ public final class StoragePolicies {
     return inode.parent == inode.id.value() ? null : records.inode(new InodeId(inode.parent));
   }
 
-  private StoragePolicy ofDirectory(long directory) {
+  /** That of the files in a live directory. */
+  public StoragePolicy ofDirectory(long directory) {
     StoragePolicy policy = directories.get(directory);
     if (policy != null) {
       return policy;

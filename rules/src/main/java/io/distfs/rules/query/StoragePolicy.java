@@ -4,6 +4,8 @@ import io.distfs.shared.fs.BlockEncoding;
 import io.distfs.shared.fs.StorageClass;
 import io.distfs.shared.setting.Setting;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * How the files of a directory are stored once they are cold. Immutable.
@@ -13,6 +15,12 @@ import java.util.Map;
  */
 public record StoragePolicy(Map<Setting, Long> settings, boolean isInTrash, boolean isSelected) {
   public static final StoragePolicy NONE = new StoragePolicy(Map.of(), false, false);
+
+  /** Whether two sets of settings disagree on where or when cold data goes. */
+  public static boolean differ(Map<Setting, Long> one, Map<Setting, Long> other) {
+    return Stream.of(Setting.PACK, Setting.CLASS, Setting.CLASS_AFTER)
+        .anyMatch(setting -> !Objects.equals(one.get(setting), other.get(setting)));
+  }
 
   /** Whether small files are packed. */
   public boolean packs() {

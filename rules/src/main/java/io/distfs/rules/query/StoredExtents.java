@@ -4,11 +4,13 @@ import io.distfs.rules.row.Alias;
 import io.distfs.rules.row.Birth;
 import io.distfs.rules.row.BlockRecord;
 import io.distfs.rules.row.ExtentTable;
+import io.distfs.rules.row.FileRange;
 import io.distfs.rules.row.Inode;
 import io.distfs.rules.row.Keys;
 import io.distfs.rules.row.Level;
 import io.distfs.rules.row.MetaReader;
 import io.distfs.rules.row.Records;
+import io.distfs.rules.row.ReferenceTable;
 import io.distfs.rules.row.SegmentCodec;
 import io.distfs.rules.row.Table;
 import io.distfs.shared.fs.Attributes;
@@ -24,7 +26,9 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** What compaction and scrub read of files and their extents. Thread-safe if its reader is. */
@@ -59,17 +63,29 @@ public final class StoredExtents implements ExtentTable {
     }
   }
 
+  /** Visits the live extents that begin in a range, in order, until the visitor returns false. */
+  public void visit(FileRange range, BiPredicate<InodeId, Extent> visitor) {
+    try (MetaReader.Cursor rows =
+        records.reader().scan(Table.EXTENT, range.from().key(), Keys.of(range.to().inode() + 1))) {
+      boolean goesOn = true;
+      while (goesOn && rows.next()) {
+        byte[] key = rows.key();
+        Extent extent = decode(key, rows.value());
+        var start = new FileRange.Position(Keys.numberAt(key, 0), extent.offset());
+        goesOn =
+            start.isBefore(range.from())
+                || (start.isBefore(range.to()) && visitor.test(new InodeId(start.inode()), extent));
+      }
+    }
+  }
+
   @Override
   public Referenced referenced(BlockId block) {
     BlockRecord record = records.referenced(block);
     BlockInfo info = record.info();
     // The data of an alias is shared, so no count of its extents may seem to cover all references.
     long references = info.block().equals(block) ? record.references() : Long.MAX_VALUE;
-    return new Referenced(
-        info.logicalLength(),
-        references,
-        info.length(),
-        info.encoding().dedup() || info.location().isMoved());
+    return new Referenced(info.logicalLength(), references, info.length(), record.keepsLayout());
   }
 
   /** The block that holds an extent's data: its own, or the one that this was merged into. */
@@ -106,19 +122,34 @@ public final class StoredExtents implements ExtentTable {
   }
 
   /**
-   * The paths of the first files, live or in snapshots, with data in these blocks. Reads all
-   * extents.
+   * The paths of the first files, live or in snapshots, with data in these blocks. Without the
+   * {@link ReferenceTable} it reads all extents.
    */
   public List<String> pathsOf(Set<BlockId> blocks, int countMax) {
     Set<InodeId> files = new HashSet<>();
-    withHistory()
-        .forEach(
-            Inodes.ALL,
-            (inode, extent) -> {
-              if (files.size() < countMax && blocks.contains(holderOf(extent))) {
-                files.add(inode);
-              }
-            });
+    if (ReferenceTable.isComplete(records.reader())) {
+      BlockOwners owners = new BlockOwners(records.reader());
+      for (BlockId block : new TreeSet<>(blocks)) {
+        boolean _ =
+            owners.visit(
+                block,
+                owner -> {
+                  if (files.size() < countMax) {
+                    files.add(owner.file());
+                  }
+                  return files.size() < countMax;
+                });
+      }
+    } else {
+      withHistory()
+          .forEach(
+              Inodes.ALL,
+              (inode, extent) -> {
+                if (files.size() < countMax && blocks.contains(holderOf(extent))) {
+                  files.add(inode);
+                }
+              });
+    }
     return files.stream().map(this::path).sorted().toList();
   }
 

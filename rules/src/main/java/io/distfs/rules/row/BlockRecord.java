@@ -15,8 +15,10 @@ import java.util.function.BiFunction;
  * @param references how many extents name the block
  * @param version see {@link BlockRow}
  * @param bad see {@link BlockRow}
+ * @param referencedBytes the sum over its rows in the {@link ReferenceTable}
  */
-public record BlockRecord(BlockInfo info, long references, long version, List<ServerId> bad) {
+public record BlockRecord(
+    BlockInfo info, long references, long version, List<ServerId> bad, long referencedBytes) {
   private static final int VERSION = 1;
   private static final int FIXED_BYTES = 18;
 
@@ -24,6 +26,12 @@ public record BlockRecord(BlockInfo info, long references, long version, List<Se
   private static final int VERSION_TAG = 1;
   private static final int BAD_TAG = 2;
   private static final int ENCODING_TAG = 3;
+  private static final int REFERENCED_TAG = 7;
+
+  /** A row without indexed references. */
+  public BlockRecord(BlockInfo info, long references, long version, List<ServerId> bad) {
+    this(info, references, version, bad, 0);
+  }
 
   public BlockRecord(BlockInfo info, long references) {
     this(info, references, 0, List.of());
@@ -34,11 +42,20 @@ public record BlockRecord(BlockInfo info, long references, long version, List<Se
   }
 
   public BlockRecord withRow(BlockRow row) {
-    return new BlockRecord(row.info(), references, row.version(), row.bad());
+    return new BlockRecord(row.info(), references, row.version(), row.bad(), referencedBytes);
   }
 
   public BlockRecord withReferences(long count) {
-    return new BlockRecord(info, count, version, bad);
+    return new BlockRecord(info, count, version, bad, referencedBytes);
+  }
+
+  public BlockRecord withReferencedBytes(long bytes) {
+    return new BlockRecord(info, references, version, bad, bytes);
+  }
+
+  /** See {@link ExtentTable.Referenced}. */
+  public boolean keepsLayout() {
+    return info.encoding().dedup() || info.location().isMoved();
   }
 
   public byte[] encode() {
@@ -56,6 +73,9 @@ public record BlockRecord(BlockInfo info, long references, long version, List<Se
       writeEncoding(out.u8(ENCODING_TAG), info.encoding());
     }
     LocationField.write(out, info.location());
+    if (referencedBytes != 0) {
+      out.u8(REFERENCED_TAG).i64(referencedBytes);
+    }
     return out.toBytes();
   }
 
@@ -92,23 +112,23 @@ public record BlockRecord(BlockInfo info, long references, long version, List<Se
     long references = in.i64();
     try {
       List<ServerId> servers = readServers(in);
-      BlockRow row =
-          readFields(
-              in,
-              (encoding, location) ->
-                  new BlockInfo(block, length, checksum, servers, wanted, encoding, location));
-      return new BlockRecord(row.info(), references, row.version(), row.bad());
+      return readFields(
+          in,
+          references,
+          (encoding, location) ->
+              new BlockInfo(block, length, checksum, servers, wanted, encoding, location));
     } catch (IllegalArgumentException e) {
       throw new CorruptStateException("stored block " + block + ": " + e.getMessage());
     }
   }
 
   /** An unknown tag is refused: it might say where the data is. */
-  private static BlockRow readFields(
-      ValueReader in, BiFunction<BlockEncoding, Location, BlockInfo> info) {
+  private static BlockRecord readFields(
+      ValueReader in, long references, BiFunction<BlockEncoding, Location, BlockInfo> info) {
     BlockEncoding encoding = BlockEncoding.PLAIN;
     Location location = Location.REPLICATED;
     long version = 0;
+    long referencedBytes = 0;
     List<ServerId> bad = List.of();
     while (in.hasMore()) {
       int tag = in.u8();
@@ -116,10 +136,12 @@ public record BlockRecord(BlockInfo info, long references, long version, List<Se
         case VERSION_TAG -> version = in.i64();
         case ENCODING_TAG -> encoding = readEncoding(in);
         case BAD_TAG -> bad = readServers(in);
+        case REFERENCED_TAG -> referencedBytes = in.i64();
         default -> location = LocationField.read(tag, in);
       }
     }
-    return new BlockRow(info.apply(encoding, location), version, bad);
+    return new BlockRecord(
+        info.apply(encoding, location), references, version, bad, referencedBytes);
   }
 
   private static List<ServerId> readServers(ValueReader in) {

@@ -46,7 +46,7 @@ public final class HistoryKey {
   }
 
   /** Below all versions of this live key, and above those of lower keys. */
-  static byte[] bound(Table table, byte[] liveKey) {
+  public static byte[] bound(Table table, byte[] liveKey) {
     byte[] key = Arrays.copyOf(liveKey, liveKey.length + 1);
     key[Long.BYTES] = (byte) table.number();
     System.arraycopy(liveKey, Long.BYTES, key, HEAD_BYTES, liveKey.length - Long.BYTES);
@@ -54,7 +54,7 @@ public final class HistoryKey {
   }
 
   /** Above all rows of an inode in a table. */
-  static byte[] end(Table table, InodeId inode) {
+  public static byte[] end(Table table, InodeId inode) {
     return Keys.afterPrefix(bound(table, Keys.of(inode)));
   }
 

@@ -142,6 +142,7 @@ public final class HotRecords implements MetaReader {
           LINK,
           DEDUP,
           ALIAS,
+          REFERENCE,
           USAGE,
           TRASH,
           STORE,
@@ -236,6 +237,7 @@ public final class HotRecords implements MetaReader {
           LINK,
           DEDUP,
           ALIAS,
+          REFERENCE,
           USAGE,
           TRASH,
           STORE,
@@ -271,6 +273,7 @@ public final class HotRecords implements MetaReader {
           LINK,
           DEDUP,
           ALIAS,
+          REFERENCE,
           TRASH,
           STORE ->
           false;

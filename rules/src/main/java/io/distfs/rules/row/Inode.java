@@ -45,6 +45,9 @@ public final class Inode {
    */
   public long parent;
 
+  /** Not stored: {@link #parent} before the command; 0 if it had no link, and -1 if it is new. */
+  public long formerParent = -1;
+
   /** Cookie of that name in {@link #parent}. */
   public long parentCookie;
 

@@ -11,14 +11,17 @@ import org.jspecify.annotations.Nullable;
 public final class InodeRows implements AutoCloseable {
   private final MetaReader reader;
   private final Table table;
+  private final byte[] end;
   private MetaReader.@Nullable Cursor cursor;
 
   /** The inode at whose first row the cursor stands; 0 if it stands elsewhere. */
   private long upcoming;
 
-  public InodeRows(MetaReader reader, Table table) {
+  /** Over the rows below a key. */
+  public InodeRows(MetaReader reader, Table table, byte[] end) {
     this.reader = reader;
     this.table = table;
+    this.end = end;
   }
 
   /**
@@ -30,7 +33,7 @@ public final class InodeRows implements AutoCloseable {
     boolean hasRow = true;
     if (rows == null || upcoming != inode || offset != 0) {
       close();
-      rows = reader.scan(table, Keys.of(inode, offset), Keys.END);
+      rows = reader.scan(table, Keys.of(inode, offset), end);
       cursor = rows;
       hasRow = rows.next();
     }

@@ -63,6 +63,8 @@ public final class Keys {
   public static final int META_MOVE_GRANT_TAG = 41;
   public static final byte[] META_MOVE_GRANT = {META_MOVE_GRANT_TAG};
   public static final int META_WALK_TAG = 60;
+  public static final int META_REFERENCE_BACKFILL_TAG = 61;
+  public static final int META_SPARSE_TAG = 62;
 
   public static final int META_SAVINGS_TAG = 20;
   public static final int META_NONCE_TAG = 6;

@@ -115,6 +115,19 @@ public final class MetaTransaction implements MetaReader {
     return changes;
   }
 
+  /** The pending changes of one table, in order of key. */
+  public List<MetaStore.Change> changes(Table table) {
+    List<MetaStore.Change> changes = new ArrayList<>();
+    slots(table)
+        .forEach((key, slot) -> changes.add(new MetaStore.Change(table, key, slot.value())));
+    return changes;
+  }
+
+  /** The state without the pending changes. */
+  public MetaReader base() {
+    return base;
+  }
+
   /** Changes made while the cursor is open are not seen by it. */
   @Override
   public Cursor scan(Table table, byte[] from, byte[] to) {

@@ -54,7 +54,9 @@ public enum Table {
   /** inode → where and when it was removed. */
   TRASH(40),
   /** See {@link StorageTable} and {@link StoreTable}. */
-  STORE(41);
+  STORE(41),
+  /** See {@link ReferenceTable} and {@link SparseTable}. */
+  REFERENCE(42);
 
   private final int number;
 

@@ -5,7 +5,7 @@ import io.distfs.shared.message.Walk;
 
 /**
  * The stored progress of a {@link Walk}, a row of {@link Table#META}. Each walk defines its own
- * bytes, and begins them with a version. Immutable.
+ * bytes. Immutable.
  *
  * @param position of the unfinished pass; empty if there is none
  * @param completedSeconds log time at which the last stored pass ended; 0 if none has

@@ -87,6 +87,7 @@ class ModelComparisonTest {
       kinds.remove(Mutation.Storage.class);
       kinds.remove(Mutation.Pack.class);
       kinds.remove(Mutation.SaveWalk.class); // see WalkRuleTest
+      kinds.remove(Mutation.IndexReferences.class); // see ReferenceRuleTest
       assertThat(SUCCEEDED.keySet())
           .as("successes by kind: %s", SUCCEEDED)
           .containsExactlyInAnyOrderElementsOf(kinds);

@@ -88,6 +88,9 @@ final class SnapshotModelTest {
         mutations.add(new Mutation.IndexLinks());
       }
       Stream.generate(workload::next).limit(random.nextInt(1, 8)).forEach(mutations::add);
+      if (entry > ENTRIES_BEFORE_UPGRADE && entry % 20 == 0) {
+        mutations.add((mutations.size() + 1) / 2, new Mutation.IndexReferences());
+      }
       apply(mutations);
     }
 

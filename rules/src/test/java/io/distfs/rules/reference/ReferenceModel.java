@@ -234,6 +234,7 @@ public final class ReferenceModel {
           Mutation.Storage _,
           Mutation.Pack _,
           Mutation.SaveWalk _,
+          Mutation.IndexReferences _,
           Mutation.Together _ ->
           throw new IllegalStateException("the model has no servers, and no keys");
       case Mutation.RaiseLevel _ -> throw new IllegalStateException("the model has one level");

@@ -17,6 +17,7 @@ import io.distfs.server.tier.UploadGate;
 import io.distfs.shared.fs.Location;
 import io.distfs.shared.maintenance.Operation;
 import io.distfs.shared.route.Routes;
+import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.BlockRpcs;
 import java.time.Duration;
 import java.util.List;
@@ -59,11 +60,13 @@ final class TierServices {
             out -> out.add((double) gateway.bytes()));
 
     // As the leader.
-    TierContext context = new TierContext(cluster, packer, new Mover(cluster, core, uploads));
+    TierContext context =
+        new TierContext(cluster, packer, new Mover(cluster, core, uploads), Scheduler.current());
     core.exportMaintenance("migration", context.mover()::bytesMoved);
     migrator = new Migrator(context);
     relief = new InlineRelief(context, () -> core.live().packInlineAboveBytes());
     core.state().onApplied((commands, _) -> migrator.noteApplied(commands));
+    core.state().onDataEvent(migrator::note);
     core.maintenance().register(Operation.MIGRATE, inode -> migrate(inode, false));
     core.maintenance().register(Operation.MIGRATE_NOW, inode -> migrate(inode, true));
     core.maintenance().addActivities(migrator::activities);

@@ -5,6 +5,7 @@ import io.distfs.rules.row.Level;
 import io.distfs.rules.row.MetaStore;
 import io.distfs.server.compaction.BlockBuilder;
 import io.distfs.server.compaction.Compactor;
+import io.distfs.server.compaction.ReferenceIndexer;
 import io.distfs.server.dedup.Deduplicator;
 import io.distfs.server.disk.DiskArray;
 import io.distfs.server.leader.LeaderContext;
@@ -59,6 +60,7 @@ final class UpkeepServices {
   private final ServerCore core;
   private final DiskArray blocks;
   private final Compactor compactor;
+  private final ReferenceIndexer indexer;
   private final BlockBuilder builder;
   private final Scrubber scrubber;
   private final SnapshotScheduler schedules;
@@ -89,6 +91,8 @@ final class UpkeepServices {
             (server, copy) -> core.call(server, BlockRpcs.BLOCK_COPY, copy, BUILD_LIMIT));
     builder = new BlockBuilder(services.replicas(), blocks);
     state.onChurn(compactor::noteChurn);
+    state.onDataEvent(compactor::note);
+    indexer = new ReferenceIndexer(context, metadata.space()::isMetadataScarce);
     metadata.space().holdOverwritesWhile(compactor::isFreeing);
     scrubber =
         new Scrubber(
@@ -143,11 +147,13 @@ final class UpkeepServices {
                 .fromLevel(Level.SELF_HEALING)
                 .withOwnStatus(),
             compactor::compactBusyFiles);
-    closing
-        .add("compaction survey", core.tasks().lane("distfs-compact-survey"))
-        .start(
-            TaskSpec.onLeader("compact", LOOK_PERIOD).fromLevel(Level.SELF_HEALING).withOwnStatus(),
-            compactor);
+    TaskLane survey = closing.add("compaction survey", core.tasks().lane("distfs-compact-survey"));
+    survey.start(
+        TaskSpec.onLeader("index-references", LOOK_PERIOD).dormantWhenIdle().fromLevel(Level.SCALE),
+        indexer);
+    survey.start(
+        TaskSpec.onLeader("compact", LOOK_PERIOD).fromLevel(Level.SELF_HEALING).withOwnStatus(),
+        compactor);
     // A deposed leader has to fail the commands that are queued.
     closing
         .add("compaction commands", core.tasks().lane("distfs-compact-command"))

@@ -1,12 +1,14 @@
 package io.distfs.server.compaction;
 
 import io.distfs.rules.row.ExtentTable;
+import io.distfs.rules.row.FileRange;
 import io.distfs.server.leader.JobQueue;
 import io.distfs.server.leader.JobRetry;
 import io.distfs.server.leader.LeaderContext;
 import io.distfs.shared.config.ByteSize;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.id.InodeId;
 import io.distfs.shared.maintenance.JobProgress;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
@@ -97,7 +99,11 @@ final class CompactJob implements JobQueue.Work {
 
   private boolean defragment() {
     phase = "merging extents";
-    return pass.defragment(inodes, FragmentPlanner.EAGER_EXTENTS, _ -> true);
+    FileRange range =
+        inodes.equals(ExtentTable.Inodes.ALL)
+            ? FileRange.ALL
+            : FileRange.of(new InodeId(inodes.from()));
+    return pass.defragment(range, FragmentPlanner.EAGER_EXTENTS, _ -> true);
   }
 
   private long countExtents() {

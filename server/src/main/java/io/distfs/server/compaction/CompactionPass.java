@@ -4,12 +4,15 @@ import io.distfs.rules.query.StateFacts;
 import io.distfs.rules.query.StoragePolicies;
 import io.distfs.rules.query.StoredExtents;
 import io.distfs.rules.row.ExtentTable;
+import io.distfs.rules.row.FileRange;
 import io.distfs.rules.row.Level;
+import io.distfs.rules.row.MetaReader;
+import io.distfs.rules.row.ReferenceTable;
+import io.distfs.rules.row.SparseTotals;
 import io.distfs.server.leader.LeaderContext;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
-import io.distfs.shared.fs.BlockEncoding;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.fs.StorageClass;
@@ -98,19 +101,16 @@ final class CompactionPass {
   /** Empties the blocks with less than that share live. Returns the bytes that were reclaimable. */
   long emptySparse(ExtentTable.Inodes inodes, int percent) {
     long limit = scan(StoredExtents::blockLimit); // or writers could keep the pass going for ever
+    if (inodes.equals(ExtentTable.Inodes.ALL) && read(ReferenceTable::isComplete)) {
+      return emptyQueued(new SparseQueue(percent, limit));
+    }
     long reclaimable = 0;
     for (long next = 0; next < limit; ) {
       long from = next;
       long before = blocksWritten;
       SparsePlanner.Plan plan =
           scan(table -> SparsePlanner.plan(table.withHistory(), inodes, from, limit, percent));
-      bytesLeft = plan.liveBytes();
-      PackPlanner packs = new PackPlanner();
-      for (Iterator<List<OwnedExtent>> blocks = plan.blocks().iterator(); blocks.hasNext(); ) {
-        nextGroup(blocks, packs).forEach(this::rewrite);
-        (blocks.hasNext() && !context.capacity().isLow() ? packs.takeFull() : packs.takeAll())
-            .forEach(this::writePack);
-      }
+      empty(plan.blocks(), plan.liveBytes());
       if (!plan.partial() || blocksWritten == before) {
         reclaimable += plan.reclaimableBytes();
         next = plan.end();
@@ -118,6 +118,26 @@ final class CompactionPass {
     }
     bytesLeft = 0;
     return reclaimable;
+  }
+
+  private long emptyQueued(SparseQueue queue) {
+    long reclaimable = read(SparseTotals::read).gainBytes();
+    while (queue.hasNext()) {
+      SparseQueue.Page page = read(queue::next);
+      empty(page.blocks(), page.liveBytes());
+    }
+    bytesLeft = 0;
+    return reclaimable;
+  }
+
+  private void empty(List<List<OwnedExtent>> planned, long liveBytes) {
+    bytesLeft = liveBytes;
+    PackPlanner packs = new PackPlanner();
+    for (Iterator<List<OwnedExtent>> blocks = planned.iterator(); blocks.hasNext(); ) {
+      nextGroup(blocks, packs).forEach(this::rewrite);
+      (blocks.hasNext() && !context.capacity().isLow() ? packs.takeFull() : packs.takeAll())
+          .forEach(this::writePack);
+    }
   }
 
   /** Blocks of several files go to the planner of packs instead. */
@@ -131,7 +151,10 @@ final class CompactionPass {
       List<OwnedExtent> owners = blocks.next();
       BlockId block = owners.getFirst().extent().block();
       BlockInfo row = context.facts(facts -> Optional.ofNullable(facts.block(block))).orElse(null);
-      if (row != null && repacker.isOutOfReach(row)) {
+      if (row == null) {
+        continue;
+      }
+      if (repacker.isOutOfReach(row)) {
         skipped =
             new FsException(
                 Errno.EHOSTDOWN,
@@ -139,13 +162,11 @@ final class CompactionPass {
         continue;
       }
       long live = owners.stream().mapToLong(owned -> owned.extent().length()).sum();
-      if (isLow
-          && row != null
-          && wouldGrow(row, live, context.facts(StateFacts::clusterMap).replicas())) {
+      if (isLow && wouldGrow(row, live, context.facts(StateFacts::clusterMap).replicas())) {
         continue;
       }
       room -= live;
-      if (context.state().level() >= Level.RESILIENCE && SparsePlanner.isShared(owners)) {
+      if (context.state().level() >= Level.RESILIENCE && SparsePlanner.needsPack(owners, row)) {
         packs.add(kindOf(owners.getFirst().inode(), row), PackSource.of(owners));
       } else {
         owners.forEach(
@@ -167,10 +188,10 @@ final class CompactionPass {
         : row.location().isMoved();
   }
 
-  private PackPlan.Kind kindOf(InodeId owner, @Nullable BlockInfo row) {
+  private PackPlan.Kind kindOf(InodeId owner, BlockInfo row) {
     return new PackPlan.Kind(
         context.read(reader -> new StoragePolicies(reader, InodeId.ROOT).of(owner).storageClass()),
-        row == null ? BlockEncoding.Codec.NONE : row.encoding().codec());
+        row.encoding().codec());
   }
 
   private void writePack(PackPlan plan) {
@@ -206,50 +227,55 @@ final class CompactionPass {
    * Rewrites the windows with more mergeable extents than the threshold, in the files that the
    * filter accepts. That takes space before it frees any, so it returns false if space stays low.
    */
-  boolean defragment(ExtentTable.Inodes inodes, int threshold, Predicate<InodeId> filter) {
-    for (long next = inodes.from(); ; ) {
-      ExtentTable.Inodes rest = new ExtentTable.Inodes(next, inodes.to());
-      Map<InodeId, Long> files = scan(table -> FragmentPlanner.files(table, rest, threshold));
+  boolean defragment(FileRange range, int threshold, Predicate<InodeId> filter) {
+    for (FileRange rest = range; !rest.isEmpty(); ) {
+      Map<InodeId, Long> files = new LinkedHashMap<>();
+      while (!rest.isEmpty() && files.size() < FragmentPlanner.FILES_MAX) {
+        FileRange unread = rest;
+        var found = read(reader -> FragmentPlanner.nextFiles(reader, unread, threshold));
+        found.items().forEach((file, bytes) -> files.merge(file, bytes, Long::sum));
+        rest = found.rest();
+      }
       long left = files.values().stream().mapToLong(Long::longValue).sum();
       for (Map.Entry<InodeId, Long> file : files.entrySet()) {
         bytesLeft = left;
-        if (filter.test(file.getKey()) && !defragmentFile(file.getKey(), threshold)) {
+        if (filter.test(file.getKey()) && !defragmentFile(range.within(file.getKey()), threshold)) {
           return false;
         }
         left -= file.getValue();
-        next = file.getKey().value() + 1;
       }
       bytesLeft = 0;
-      if (files.size() < FragmentPlanner.FILES_MAX) {
-        return true;
-      }
     }
+    return true;
   }
 
-  private boolean defragmentFile(InodeId inode, int threshold) {
+  private boolean defragmentFile(FileRange range, int threshold) {
+    InodeId inode = new InodeId(range.from().inode());
     long size =
         scan(
             table -> Optional.ofNullable(table.attributes(inode)).map(Attributes::size).orElse(0L));
+    long end = Math.min(size, range.to().offset());
     long before = blocksWritten;
-    for (long next = 0; next < size; ) {
+    for (long next = range.from().offset(); next < end; ) {
       if (headroomBytes <= 0 && !makeHeadroom(inode, blocksWritten > before)) {
         return false;
       }
-      long from = next;
-      next = size;
-      for (List<Extent> window :
-          scan(table -> FragmentPlanner.windows(table, inode, from, threshold))) {
+      FileRange unread = FileRange.of(inode, next, end);
+      var found = read(reader -> FragmentPlanner.nextWindows(reader, unread, threshold));
+      next = found.rest().from().offset();
+      for (List<Extent> window : found.items()) {
         rewrite(inode, window);
-        next = window.getLast().end();
         headroomBytes =
             Math.min(
                 headroomBytes - FragmentPlanner.bytes(window), context.capacity().headroomBytes());
         if (headroomBytes <= 0) {
+          next = window.getLast().end();
           break;
         }
       }
     }
-    if (blocksWritten > before) {
+    // After a part of a file, the queue of sparse blocks spares the scan of all of it.
+    if (blocksWritten > before && range.from().offset() == 0 && end == size) {
       emptySparse(ExtentTable.Inodes.of(inode), SparsePlanner.EAGER_PERCENT);
     }
     return true;
@@ -333,9 +359,14 @@ final class CompactionPass {
   }
 
   private <T> T scan(Function<StoredExtents, T> reading) {
+    return read(reader -> reading.apply(new StoredExtents(reader, context::requireActive)));
+  }
+
+  private <T> T read(Function<MetaReader, T> reading) {
+    context.requireActive();
     long began = Scheduler.current().nanos();
     try {
-      return context.extents(reading);
+      return context.read(reading);
     } finally {
       scanNanos += Scheduler.current().nanos() - began;
     }

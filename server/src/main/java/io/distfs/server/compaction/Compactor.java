@@ -1,6 +1,10 @@
 package io.distfs.server.compaction;
 
+import io.distfs.rules.apply.DataEvent;
 import io.distfs.rules.row.ExtentTable;
+import io.distfs.rules.row.Level;
+import io.distfs.rules.row.ReferenceTable;
+import io.distfs.rules.row.SparseTotals;
 import io.distfs.server.leader.Capacity;
 import io.distfs.server.leader.JobQueue;
 import io.distfs.server.leader.LeaderContext;
@@ -32,7 +36,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -58,14 +61,13 @@ public final class Compactor implements Task {
   private static final int DEAD_PART_LOW = 128;
   private static final long DEAD_BYTES_MIN = 1 << 20;
 
-  /** Merging the extents of a file that is still being written would be undone at once. */
-  private static final Duration IDLE = Duration.ofMinutes(1);
-
   private static final Duration RETRY_MIN = Duration.ofSeconds(5);
   private static final Duration RETRY_MAX = Duration.ofMinutes(30);
 
   private final LeaderContext context;
   private final Repacker repacker;
+  private final Scheduler clock;
+  private final Defragmenter defragmenter;
   private final ConcurrentMap<InodeId, Long> deadBytes = new ConcurrentHashMap<>();
   private final AtomicLong changes = new AtomicLong();
   private final JobQueue jobs;
@@ -79,6 +81,7 @@ public final class Compactor implements Task {
   private final SurveySchedule schedule = new SurveySchedule(RETRY_MIN, RETRY_MAX);
   private final RetrySet<InodeId> stuck = new RetrySet<>("inode", Scheduler.current()::nanos);
   private long changesSeen;
+  private Optional<SparseTotals> queueSeen = Optional.empty();
 
   private record Measurement(long term, long bytes) {}
 
@@ -90,6 +93,16 @@ public final class Compactor implements Task {
   public Compactor(
       LeaderContext context,
       BiFunction<ServerId, BlockBuild, CompletableFuture<BlockBuild.Built>> builders) {
+    this(context, builders, Scheduler.current());
+  }
+
+  /** With the clock that decides when work is due. */
+  public Compactor(
+      LeaderContext context,
+      BiFunction<ServerId, BlockBuild, CompletableFuture<BlockBuild.Built>> builders,
+      Scheduler clock) {
+    this.clock = clock;
+    this.defragmenter = new Defragmenter(context, clock, changes::incrementAndGet);
     this.context = context;
     this.repacker = new Repacker(context, builders);
     this.jobs = new JobQueue(context, "compactions", changes::incrementAndGet);
@@ -104,6 +117,11 @@ public final class Compactor implements Task {
       deadBytes.merge(inode, bytes, Long::sum);
     }
     changes.incrementAndGet();
+  }
+
+  /** As {@link #noteChurn}. */
+  public void note(DataEvent event) {
+    defragmenter.note(event);
   }
 
   /** Sets which classes cannot be read now. Their blocks would hold up all others. */
@@ -121,10 +139,24 @@ public final class Compactor implements Task {
     return repacker.isFreeing();
   }
 
-  /** What {@code distfs compact} would free, as of the last survey; -1 before the first. */
+  /**
+   * What {@code distfs compact} would free. Without the {@link ReferenceTable} that is as of the
+   * last survey, and -1 before the first.
+   */
   public long reclaimableBytes() {
     Measurement last = reclaimable;
-    return last.term() == context.raft().term() ? last.bytes() : -1;
+    return queueTotals()
+        .map(SparseTotals::gainBytes)
+        .orElse(last.term() == context.raft().term() ? last.bytes() : -1);
+  }
+
+  /** Empty until the queue of sparse blocks is valid. */
+  private Optional<SparseTotals> queueTotals() {
+    return context.read(
+        reader ->
+            ReferenceTable.isComplete(reader)
+                ? Optional.of(SparseTotals.read(reader))
+                : Optional.empty());
   }
 
   /** Queues a command for one inode, or for all files if that is 0. */
@@ -191,14 +223,24 @@ public final class Compactor implements Task {
     }
   }
 
-  /** Task: scans all extents when that is due, for sparse blocks and idle, fragmented files. */
+  /** Task: rewrites sparse blocks and idle, fragmented files when that is due. */
   @Override
   public Step step() {
     repacker.closeAbandonedIds();
-    if (context.hasReports()) {
+    if (!context.hasReports()) {
+      return Step.IDLE;
+    }
+    Optional<SparseTotals> queue = queueTotals();
+    if (!queue.equals(queueSeen)) {
+      queueSeen = queue;
+      changes.incrementAndGet();
+    }
+    boolean isWalking = queue.isPresent() && defragmenter.stepWalk();
+    // A scan of all extents would hold up the indexer, which shares the lane and makes it needless.
+    if (queue.isPresent() || context.state().level() < Level.SCALE || context.capacity().isLow()) {
       survey();
     }
-    return Step.IDLE;
+    return Step.of(isWalking);
   }
 
   @Override
@@ -208,6 +250,7 @@ public final class Compactor implements Task {
 
   @Override
   public void reset() {
+    defragmenter.reset();
     stuck.clear();
     obstacle = null;
   }
@@ -217,20 +260,19 @@ public final class Compactor implements Task {
     var situation =
         new SurveySchedule.Situation(
             context.raft().term(), changes.get(), capacity.isLow(), capacity.usable().size());
-    if (!schedule.isDue(situation, Scheduler.current().nanos())) {
+    if (!schedule.isDue(situation, clock.nanos())) {
       return;
     }
     CompactionPass pass = new CompactionPass(context, repacker, true);
     pass.onFailure(this::noteFailure);
-    AtomicBoolean putOff = new AtomicBoolean();
     boolean complete = false;
     try {
-      complete = run(pass, _ -> putOff.set(!surveyAll(pass, situation)));
+      complete = run(pass, _ -> surveyAll(pass, situation));
     } finally {
-      long now = Scheduler.current().nanos();
+      long now = clock.nanos();
       if (complete) {
         obstacle = null;
-        OptionalLong repeat = putOff.get() ? OptionalLong.of(IDLE.toNanos()) : OptionalLong.empty();
+        OptionalLong repeat = situation.low() ? OptionalLong.empty() : defragmenter.delayNanos();
         schedule.ended(situation, now, pass.scanNanos(), repeat);
       } else {
         schedule.failed(situation, now, pass.scanNanos(), OptionalLong.empty());
@@ -249,32 +291,18 @@ public final class Compactor implements Task {
     }
   }
 
-  /** Returns false if a fragmented file was passed over because it is in use. */
-  private boolean surveyAll(CompactionPass pass, SurveySchedule.Situation situation) {
+  private void surveyAll(CompactionPass pass, SurveySchedule.Situation situation) {
     long freedBefore = repacker.freedBytes();
     long found = pass.emptySparse(ExtentTable.Inodes.ALL, percent(situation.low()));
     reclaimable =
         new Measurement(
             situation.term(), Math.max(0, found - (repacker.freedBytes() - freedBefore)));
-    AtomicBoolean allIdle = new AtomicBoolean(true);
     if (!situation.low()) {
-      pass.defragment(
-          ExtentTable.Inodes.ALL,
-          FragmentPlanner.LAZY_EXTENTS,
-          inode -> {
-            boolean idle = isIdle(inode);
-            allIdle.compareAndSet(true, idle);
-            return idle;
-          });
+      if (queueSeen.isEmpty()) {
+        defragmenter.suspectAll();
+      }
+      defragmenter.run(pass, this::noteFailure);
     }
-    return allIdle.get();
-  }
-
-  private boolean isIdle(InodeId inode) {
-    long now = Scheduler.current().now().getEpochSecond();
-    return attributes(inode)
-        .filter(known -> Math.abs(now - known.times().ctime().seconds()) >= IDLE.toSeconds())
-        .isPresent();
   }
 
   /** Returns whether the pass did all that it planned. */

@@ -1,14 +1,22 @@
 package io.distfs.server.compaction;
 
+import io.distfs.rules.query.BlockOwners;
+import io.distfs.rules.query.StoredExtents;
 import io.distfs.rules.row.ExtentTable;
+import io.distfs.rules.row.FileRange;
+import io.distfs.rules.row.MetaReader;
+import io.distfs.rules.row.ReferenceTable;
 import io.distfs.shared.fs.Extent;
+import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 
 /** Finds the 4 MiB windows of files in which many extents could be merged. Pure. */
 final class FragmentPlanner {
@@ -55,8 +63,12 @@ final class FragmentPlanner {
    * are shared with clones are left out: rewriting them would duplicate their data.
    */
   static List<List<Extent>> windows(ExtentTable table, InodeId inode, long from, int threshold) {
-    ExtentTable.Inodes one = ExtentTable.Inodes.of(inode);
-    BlockCensus census = BlockCensus.take(table, one, 0, Long.MAX_VALUE);
+    BlockCensus census = BlockCensus.take(table, ExtentTable.Inodes.of(inode), 0, Long.MAX_VALUE);
+    return windows(table, inode, from, threshold, block -> isExclusive(table, census.of(block)));
+  }
+
+  private static List<List<Extent>> windows(
+      ExtentTable table, InodeId inode, long from, int threshold, Predicate<BlockId> isExclusive) {
     List<List<Extent>> windows = new ArrayList<>();
     AtomicInteger extents = new AtomicInteger();
     new FragmentPlanner(
@@ -66,9 +78,7 @@ final class FragmentPlanner {
                 List<Extent> own =
                     window.stream()
                         .filter(
-                            extent ->
-                                extent.offset() >= from
-                                    && isExclusive(table, census.of(extent.block())))
+                            extent -> extent.offset() >= from && isExclusive.test(extent.block()))
                         .toList();
                 if (mergeable(own) > threshold) {
                   windows.add(own);
@@ -76,8 +86,43 @@ final class FragmentPlanner {
                 }
               }
             })
-        .scan(table, one);
+        .scan(table, ExtentTable.Inodes.of(inode));
     return windows;
+  }
+
+  /** What one step has found, and the part of the range that it has not covered. */
+  record Found<T>(T items, FileRange rest) {}
+
+  /** As {@link #files}, in the first page of a range. */
+  static Found<Map<InodeId, Long>> nextFiles(MetaReader reader, FileRange range, int threshold) {
+    ExtentPage page = ExtentPage.read(reader, range);
+    return new Found<>(files(page, ExtentTable.Inodes.ALL, threshold), page.rest());
+  }
+
+  /** The next windows in a range of one file. Without the index this reads the whole file. */
+  static Found<List<List<Extent>>> nextWindows(MetaReader reader, FileRange range, int threshold) {
+    InodeId inode = new InodeId(range.from().inode());
+    long from = range.from().offset();
+    if (!ReferenceTable.isComplete(reader)) {
+      List<List<Extent>> windows = windows(new StoredExtents(reader), inode, from, threshold);
+      long end = range.to().offset();
+      return new Found<>(
+          windows,
+          FileRange.of(inode, windows.isEmpty() ? end : windows.getLast().getLast().end(), end));
+    }
+    ExtentPage page = ExtentPage.read(reader, range);
+    BlockOwners owners = new BlockOwners(reader);
+    Map<BlockId, Boolean> known = new HashMap<>();
+    Predicate<BlockId> isExclusive =
+        block -> known.computeIfAbsent(block, _ -> owners.isMergeable(inode, block));
+    return new Found<>(windows(page, inode, from, threshold, isExclusive), page.rest());
+  }
+
+  /** The window in which an extent begins. */
+  static FileRange window(OwnedExtent owned) {
+    long from = windowOf(owned.extent()) * Extent.BLOCK_BYTES_MAX;
+    return FileRange.of(
+        owned.inode(), from, from + Math.min(Extent.BLOCK_BYTES_MAX, Long.MAX_VALUE - from));
   }
 
   static long bytes(List<Extent> extents) {

@@ -2,6 +2,7 @@ package io.distfs.server.compaction;
 
 import io.distfs.rules.row.ExtentTable;
 import io.distfs.server.block.BlockStoreSettings;
+import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
@@ -15,7 +16,10 @@ import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.stream.Collectors;
 
-/** Picks the blocks whose emptying frees the most space for each byte copied. Pure. */
+/**
+ * Picks the blocks whose emptying frees the most space for each byte copied, by scanning extents:
+ * those of one file, or all while there is no {@link SparseQueue}. Pure.
+ */
 final class SparsePlanner {
   /**
    * Background work empties a block with less than this share live: it copies less than it frees.
@@ -117,16 +121,23 @@ final class SparsePlanner {
     List<List<OwnedExtent>> blocks = new ArrayList<>();
     for (Candidate candidate : best.stream().sorted(EMPTIEST_FIRST).toList()) {
       List<OwnedExtent> ofBlock = Objects.requireNonNull(owners.get(candidate.usage().block()));
-      if ((table.supportsPacks() && isShared(ofBlock))
-          || allocatedAfter(ofBlock, candidate.row()) < allocated(candidate.row().storedLength())) {
+      if (table.supportsPacks() || gainsWithoutPack(ofBlock, candidate.row())) {
         blocks.add(ofBlock);
       }
     }
     return blocks;
   }
 
-  /** Whether a block holds data of several files, which then goes into a pack. */
-  static boolean isShared(List<OwnedExtent> owners) {
+  /** Whether only a pack can take the data of a block: it is of several files, or in tiny parts. */
+  static boolean needsPack(List<OwnedExtent> owners, BlockInfo block) {
+    return isShared(owners)
+        || !gainsWithoutPack(
+            owners,
+            new ExtentTable.Referenced(
+                block.logicalLength(), owners.size(), block.length(), false));
+  }
+
+  private static boolean isShared(List<OwnedExtent> owners) {
     InodeId first = SnapshotIds.live(owners.getFirst().inode());
     return owners.stream().anyMatch(owner -> !SnapshotIds.live(owner.inode()).equals(first));
   }
@@ -135,13 +146,14 @@ final class SparsePlanner {
    * Without a pack each file gets a block of its own, so many small clones can take more than they
    * shared.
    */
-  private static long allocatedAfter(List<OwnedExtent> owners, ExtentTable.Referenced row) {
+  private static boolean gainsWithoutPack(List<OwnedExtent> owners, ExtentTable.Referenced row) {
     Map<InodeId, Long> bytes =
         owners.stream()
             .collect(
                 Collectors.groupingBy(
                     OwnedExtent::inode, Collectors.summingLong(each -> each.extent().length())));
-    return bytes.values().stream().mapToLong(row::stored).map(SparsePlanner::allocated).sum();
+    return bytes.values().stream().mapToLong(row::stored).map(SparsePlanner::allocated).sum()
+        < allocated(row.storedLength());
   }
 
   private static boolean isBelow(BlockCensus.Usage usage, long length, int percent) {

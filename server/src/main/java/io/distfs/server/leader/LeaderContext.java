@@ -4,6 +4,7 @@ import io.distfs.rules.query.StateFacts;
 import io.distfs.rules.query.StoredExtents;
 import io.distfs.rules.row.MetaReader;
 import io.distfs.rules.row.MetaStore;
+import io.distfs.rules.row.WalkRecord;
 import io.distfs.server.cluster.ReportBoard;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.metadata.SystemCommands;
@@ -18,6 +19,7 @@ import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Result;
 import io.distfs.shared.message.ServerReport;
+import io.distfs.shared.message.Walk;
 import io.distfs.shared.runtime.Scheduler;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -95,6 +97,11 @@ public record LeaderContext(
       throw refusal.apply(outcome.errno());
     }
     return outcome.result();
+  }
+
+  /** The stored progress of a walk. */
+  public WalkRecord progress(Walk walk) {
+    return read(reader -> WalkRecord.read(reader, walk));
   }
 
   /** Waits a tenth of a second. */

@@ -6,8 +6,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when to scan all extents: only after something has happened that may give work, so never
- * on an idle cluster, and for a fiftieth of the time at most. Failed surveys are retried with
+ * Decides when a task looks for work: only after something has happened that may give work, so
+ * never on an idle cluster, and for a fiftieth of the time at most. Failed surveys are retried with
  * exponential backoff. Confined to one thread.
  */
 public final class SurveySchedule {

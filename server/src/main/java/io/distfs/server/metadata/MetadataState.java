@@ -1,6 +1,7 @@
 package io.distfs.server.metadata;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.distfs.rules.apply.DataEvent;
 import io.distfs.rules.apply.Genesis;
 import io.distfs.rules.apply.Namespace;
 import io.distfs.rules.apply.QuotaRecalls;
@@ -39,6 +40,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -192,6 +194,11 @@ public final class MetadataState implements ReplicatedState {
   /** Tells the listener of each entry's {@link Namespace#churn}; it must not block. */
   public void onChurn(BiConsumer<InodeId, Long> listener) {
     onApplied((_, _) -> position.namespace().churn().forEach(listener));
+  }
+
+  /** Tells the listener of each entry's {@link Namespace#events}; it must not block. */
+  public void onDataEvent(Consumer<DataEvent> listener) {
+    onApplied((_, _) -> position.namespace().events().forEach(listener));
   }
 
   /** Makes the state as applied durable without the log. */

@@ -79,6 +79,11 @@ public final class SpaceAdmission {
     makesRoom = freer;
   }
 
+  /** Whether the metadata must not grow, because its disks are nearly full. */
+  public boolean isMetadataScarce() {
+    return room.isScarce();
+  }
+
   /** This server has become the leader: what it knew in an earlier term is stale. */
   public void restart() {
     promises.clear();

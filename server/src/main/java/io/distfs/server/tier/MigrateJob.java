@@ -1,6 +1,10 @@
 package io.distfs.server.tier;
 
+import io.distfs.rules.plan.TreeFiles;
 import io.distfs.rules.row.Limits;
+import io.distfs.rules.row.MetaReader;
+import io.distfs.rules.row.ReferenceTable;
+import io.distfs.server.leader.DueRanges;
 import io.distfs.server.leader.JobQueue;
 import io.distfs.server.leader.JobRetry;
 import io.distfs.shared.error.Errno;
@@ -55,11 +59,11 @@ final class MigrateJob implements JobQueue.Work {
    * for ever.
    */
   private Selection measure() {
-    Timestamp now = Selection.currentTime();
+    Timestamp now = context.now();
     // A mount's clock, which gives the ctime of what it writes behind, may be ahead.
     Timestamp latest = new Timestamp(now.seconds() + Limits.CLOCK_SECONDS_OFF_MAX, now.nanos());
     Selection selection = new Selection(top, now, ignoresAge ? latest : null);
-    MigrationPlanner planner = new MigrationPlanner(selection);
+    MigrationPlanner planner = planner(selection);
     MigrationPlanner.Page page;
     do {
       context.cluster().requireActive();
@@ -69,6 +73,20 @@ final class MigrateJob implements JobQueue.Work {
     return selection;
   }
 
+  private MigrationPlanner planner(Selection selection) {
+    return new MigrationPlanner(selection, context.cluster().read(this::scope), (_, _) -> {});
+  }
+
+  private MigrationPlanner.Scope scope(MetaReader reader) {
+    if (!ReferenceTable.isComplete(reader)) {
+      return MigrationPlanner.Scope.UNINDEXED;
+    }
+    DueRanges files = new DueRanges();
+    return new TreeFiles(reader, files::add, context.cluster()::requireActive).list(top)
+        ? new MigrationPlanner.Scope(files.takeAll(), true)
+        : MigrationPlanner.Scope.ALL;
+  }
+
   /** Returns whether it has done anything. */
   private boolean migrate(Selection selection) {
     long atStart = totals.achieved();
@@ -76,7 +94,7 @@ final class MigrateJob implements JobQueue.Work {
     JobRetry retry = new JobRetry(context.cluster(), Set.of(Errno.EIO), text -> phase = text);
     while (true) {
       long before = totals.achieved();
-      MigrationPass pass = new MigrationPass(context, selection, totals);
+      MigrationPass pass = new MigrationPass(context, planner(selection), totals);
       while (pass.step()) {}
       if (pass.isClean()) {
         return before > atStart;

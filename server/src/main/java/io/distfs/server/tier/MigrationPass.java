@@ -11,14 +11,13 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One pass over all files that carries out what {@link MigrationPlanner} finds, in short steps. Not
- * thread-safe.
+ * One pass over some files that carries out what {@link MigrationPlanner} finds, in short steps.
+ * Not thread-safe.
  */
 final class MigrationPass {
   /** Keeps several disks busy, and bounds what a failed commit wastes. */
@@ -41,9 +40,9 @@ final class MigrationPass {
   private long scanNanos;
   private @Nullable FsException obstacle;
 
-  MigrationPass(TierContext context, Selection selection, MigrationTotals totals) {
+  MigrationPass(TierContext context, MigrationPlanner planner, MigrationTotals totals) {
     this.context = context;
-    this.planner = new MigrationPlanner(selection);
+    this.planner = planner;
     this.totals = totals;
   }
 
@@ -133,11 +132,23 @@ final class MigrationPass {
     return obstacle;
   }
 
-  OptionalLong nextColdSeconds() {
-    return planner.nextColdSeconds();
+  MigrationPlanner planner() {
+    return planner;
   }
 
-  long scanNanos() {
-    return scanNanos;
+  MigrationTotals totals() {
+    return totals;
+  }
+
+  /** Whether the next step reads a page: no plan waits that a pause would make stale. */
+  boolean isBetweenPages() {
+    return !isPlanned && packs.isEmpty() && moves.isEmpty();
+  }
+
+  /** The time spent on reading since the last call. */
+  long takeScanNanos() {
+    long nanos = scanNanos;
+    scanNanos = 0;
+    return nanos;
   }
 }

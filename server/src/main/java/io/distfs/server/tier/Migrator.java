@@ -1,33 +1,40 @@
 package io.distfs.server.tier;
 
-import io.distfs.rules.query.StoragePolicies;
+import io.distfs.rules.apply.DataEvent;
+import io.distfs.rules.row.FileRange;
+import io.distfs.rules.row.ReferenceTable;
+import io.distfs.server.leader.DueRanges;
 import io.distfs.server.leader.JobQueue;
 import io.distfs.server.leader.LeaderContext;
 import io.distfs.server.leader.SurveySchedule;
+import io.distfs.server.leader.WalkSchedule;
 import io.distfs.server.maintenance.Job;
 import io.distfs.server.task.Step;
 import io.distfs.server.task.Task;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.health.Health;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.maintenance.Activity;
 import io.distfs.shared.maintenance.JobProgress;
 import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Mutation;
-import io.distfs.shared.runtime.Scheduler;
+import io.distfs.shared.message.Walk;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ObjLongConsumer;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The leader's task that packs and moves cold data. A command replaces the pass in the background,
- * which rests as long as it works. Thread-safe but for the methods of {@link Task}.
+ * The leader's task that packs and moves cold data. In the background it has two passes, which rest
+ * as long as they work: one over what is queued, and between those a walk over all files. A command
+ * interrupts both. Thread-safe but for the methods of {@link Task}.
  */
 public final class Migrator implements Task {
   private static final Logger LOG = LoggerFactory.getLogger(Migrator.class);
@@ -42,21 +49,33 @@ public final class Migrator implements Task {
 
   private final TierContext context;
   private final JobQueue jobs;
+  private final WalkSchedule walk;
+  private final MigrationQueue queue;
   private final AtomicLong changes = new AtomicLong();
   private volatile @Nullable MigrationTotals working;
   private volatile @Nullable String obstacle;
+  private volatile boolean isIndexed;
 
   // Confined to the lane.
   private final SurveySchedule schedule = new SurveySchedule(RETRY_MIN, RETRY_MAX);
-  private @Nullable Background background;
+  private @Nullable Queued queued;
+  private @Nullable MigrationPass walking;
 
-  private record Background(
-      MigrationPass pass, MigrationTotals totals, SurveySchedule.Situation situation) {}
+  /** Where earlier passes had work, which may have failed. */
+  private final DueRanges unconfirmed = new DueRanges();
+
+  private record Queued(
+      MigrationPass pass,
+      List<FileRange> ranges,
+      SurveySchedule.Situation situation,
+      long setupNanos) {}
 
   /** A task that works while this server leads. */
   public Migrator(TierContext context) {
     this.context = context;
     this.jobs = new JobQueue(context.cluster(), "migrations", changes::incrementAndGet);
+    this.walk = new WalkSchedule(context.cluster(), Walk.MIGRATION, context.clock());
+    this.queue = new MigrationQueue(context.cluster(), walk::request);
   }
 
   /**
@@ -66,10 +85,21 @@ public final class Migrator implements Task {
   public void noteApplied(List<Command> applied) {
     for (Command command : applied) {
       if (!(command.mutation() instanceof Mutation.Members
-          || command.mutation() instanceof Mutation.ReclaimDone)) {
-        changes.incrementAndGet();
+          || command.mutation() instanceof Mutation.ReclaimDone
+          || command.mutation() instanceof Mutation.SaveWalk)) {
+        walk.noteChange();
+        if (!isIndexed) {
+          changes.incrementAndGet();
+        }
         return;
       }
+    }
+  }
+
+  /** Called on the same thread. */
+  public void note(DataEvent event) {
+    if (queue.note(event)) {
+      changes.incrementAndGet();
     }
   }
 
@@ -82,11 +112,11 @@ public final class Migrator implements Task {
 
   /** The line for {@code distfs status}, if there is work. */
   public List<Activity> activities() {
-    List<JobProgress> queued = jobs.progress();
+    List<JobProgress> commands = jobs.progress();
     MigrationTotals totals = working;
     String cause = obstacle;
-    if (!queued.isEmpty()) {
-      JobProgress job = queued.getFirst();
+    if (!commands.isEmpty()) {
+      JobProgress job = commands.getFirst();
       return List.of(new Activity(ACTIVITY, job.detail(), job.bytesLeft(), -1, false));
     }
     if (cause != null) {
@@ -103,75 +133,161 @@ public final class Migrator implements Task {
     context.mover().closeAbandonedIds();
     jobs.removeOutdated();
     if (!jobs.isEmpty()) {
-      background = null;
-      working = null;
+      interrupt();
       jobs.runNext();
       return Step.MORE;
     }
-    Background current = background == null ? begin() : background;
-    background = null; // a pass that throws starts anew
-    return Step.of(current != null && advance(current));
+    try {
+      return Step.of(context.cluster().hasReports() && stepBackground());
+    } catch (RuntimeException e) {
+      interrupt();
+      throw e;
+    }
   }
 
   @Override
   public void reset() {
-    background = null;
-    working = null;
+    interrupt();
+    queue.reset();
+    walk.reset();
     obstacle = null;
   }
 
-  private @Nullable Background begin() {
+  /** Drops the plans of both passes, but not their work. The walk keeps its position. */
+  private void interrupt() {
+    if (queued != null) {
+      queued.ranges.forEach(unconfirmed::add);
+    }
+    if (walking != null) {
+      walking.planner().takePlanned().forEach(unconfirmed::add);
+    }
+    queued = null;
+    walking = null;
+    working = null;
+    changes.incrementAndGet();
+  }
+
+  private boolean stepBackground() {
+    if (!isIndexed) {
+      isIndexed = context.cluster().read(ReferenceTable::isComplete);
+    }
+    if (queued == null && (walking == null || walking.isBetweenPages())) {
+      queued = beginQueued();
+    }
+    Queued current = queued;
+    if (current != null) {
+      if (advance(current.pass)) {
+        return true;
+      }
+      endQueued(current);
+    }
+    return isIndexed && stepWalk();
+  }
+
+  private @Nullable Queued beginQueued() {
     LeaderContext cluster = context.cluster();
     var situation =
         new SurveySchedule.Situation(
             cluster.raft().term(), changes.get(), false, cluster.capacity().usable().size());
-    long began = Scheduler.current().nanos();
-    if (!schedule.isDue(situation, began) || !cluster.hasReports()) {
+    long began = context.clock().nanos();
+    if (!schedule.isDue(situation, began)) {
       return null;
     }
-    if (!cluster.read(StoragePolicies::exist)) {
+    unconfirmed.takeAll().forEach(range -> queue.postpone(range, 0));
+    MigrationPlanner.Scope scope = queue.take(context.now().seconds(), isIndexed);
+    long now = context.clock().nanos();
+    if (scope == null) {
       obstacle = null;
-      long now = Scheduler.current().nanos();
       schedule.ended(situation, now, now - began, OptionalLong.empty());
       return null;
     }
-    MigrationTotals totals = new MigrationTotals();
-    Selection all = new Selection(InodeId.ROOT, Selection.currentTime(), null);
-    return new Background(new MigrationPass(context, all, totals), totals, situation);
+    return new Queued(newPass(scope, queue::postpone), scope.ranges(), situation, now - began);
   }
 
-  private boolean advance(Background current) {
-    long began = Scheduler.current().nanos();
-    if (!current.pass.step()) {
-      end(current);
+  private void endQueued(Queued ended) {
+    queued = null;
+    boolean hasFailed = end(ended.pass);
+    OptionalLong repeat =
+        LongStream.concat(
+                queue.delaySeconds(context.now().seconds()).stream().map(TimeUnit.SECONDS::toNanos),
+                hasFailed || ended.pass.isClean()
+                    ? LongStream.empty()
+                    : LongStream.of(REPEAT_NANOS))
+            .min();
+    long scanNanos = ended.setupNanos + ended.pass.takeScanNanos();
+    if (hasFailed) {
+      schedule.failed(ended.situation, context.clock().nanos(), scanNanos, repeat);
+    } else {
+      obstacle = null;
+      schedule.ended(ended.situation, context.clock().nanos(), scanNanos, repeat);
+    }
+  }
+
+  private boolean stepWalk() {
+    if (!queue.hasPolicies()) {
+      walk.cancel();
+      walking = null;
+      working = null;
       return false;
     }
-    background = current;
-    working = current.pass.hasFoundWork() ? current.totals : null;
-    context.cluster().rest(Math.min(REST_NANOS_MAX, Scheduler.current().nanos() - began));
+    ByteString position = walk.position();
+    if (position == null) {
+      return false;
+    }
+    MigrationPass pass = walking == null ? beginWalk(position) : walking;
+    walking = pass;
+    if (!advance(pass)) {
+      walking = null;
+      boolean _ = end(pass);
+      walk.complete(pass.takeScanNanos());
+      changes.incrementAndGet(); // the next pass over the queue confirms or repeats its work
+      return false;
+    }
+    if (pass.isBetweenPages()) {
+      walk.advance(pass.planner().position(), pass.takeScanNanos());
+    }
     return true;
   }
 
-  private void end(Background ended) {
-    FsException failure = ended.pass.obstacle();
-    if (failure != null && obstacle == null) {
-      LOG.info("some cold data waits: {}", failure.detail());
+  private MigrationPass beginWalk(ByteString position) {
+    MigrationPass pass =
+        newPass(
+            MigrationPlanner.Scope.ALL,
+            (range, seconds) -> {
+              queue.postpone(range, seconds);
+              changes.incrementAndGet();
+            });
+    pass.planner().seek(position);
+    return pass;
+  }
+
+  private MigrationPass newPass(MigrationPlanner.Scope scope, ObjLongConsumer<FileRange> postpone) {
+    Selection all = new Selection(InodeId.ROOT, context.now(), null);
+    return new MigrationPass(
+        context, new MigrationPlanner(all, scope, postpone), new MigrationTotals());
+  }
+
+  private boolean advance(MigrationPass pass) {
+    long began = context.clock().nanos();
+    if (!pass.step()) {
+      return false;
     }
+    working = pass.hasFoundWork() ? pass.totals() : null;
+    context.cluster().rest(Math.min(REST_NANOS_MAX, context.clock().nanos() - began));
+    return true;
+  }
+
+  /** Returns whether the pass had to skip data. */
+  private boolean end(MigrationPass pass) {
+    pass.planner().takePlanned().forEach(unconfirmed::add);
     working = null;
-    obstacle = failure == null ? null : failure.detail();
-    long nowSeconds = Selection.currentTime().seconds();
-    boolean repeats = failure == null && !ended.pass.isClean();
-    OptionalLong repeat =
-        LongStream.concat(
-                ended.pass.nextColdSeconds().stream()
-                    .map(cold -> TimeUnit.SECONDS.toNanos(cold - nowSeconds)),
-                repeats ? LongStream.of(REPEAT_NANOS) : LongStream.empty())
-            .min();
-    long now = Scheduler.current().nanos();
-    if (failure == null) {
-      schedule.ended(ended.situation, now, ended.pass.scanNanos(), repeat);
-    } else {
-      schedule.failed(ended.situation, now, ended.pass.scanNanos(), repeat);
+    FsException failure = pass.obstacle();
+    if (failure != null) {
+      if (obstacle == null) {
+        LOG.info("some cold data waits: {}", failure.detail());
+      }
+      obstacle = failure.detail();
     }
+    return failure != null;
   }
 }

@@ -4,8 +4,6 @@ import io.distfs.rules.plan.FileWalk;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SnapshotIds;
-import io.distfs.shared.runtime.Scheduler;
-import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,13 +24,13 @@ record Selection(InodeId top, Timestamp now, @Nullable Timestamp forcedUpTo) {
         || (forcedUpTo != null && includes(file) && file.ctime().compareTo(forcedUpTo) <= 0);
   }
 
-  static Timestamp coldAt(FileWalk.File file) {
-    return new Timestamp(
-        file.ctime().seconds() + file.policy().afterSeconds(), file.ctime().nanos());
+  /** The first whole second at which a file is cold. */
+  static long coldSeconds(FileWalk.File file) {
+    return coldAt(file).seconds() + 1;
   }
 
-  static Timestamp currentTime() {
-    Instant now = Scheduler.current().now();
-    return new Timestamp(now.getEpochSecond(), now.getNano());
+  private static Timestamp coldAt(FileWalk.File file) {
+    return new Timestamp(
+        file.ctime().seconds() + file.policy().afterSeconds(), file.ctime().nanos());
   }
 }

@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the references to each block during a walk, and yields the block once all have been met.
- * No index leads from a block to its files. The files of a pack are neighbours, so mostly blocks of
- * clones and snapshots wait here. If they are too many, those from {@link #end} on are left to a
- * further walk. Pure; not thread-safe.
+ * It stands in for {@link IndexedBlocks} until the index is complete. The files of a pack are
+ * neighbours, so mostly blocks of clones and snapshots wait here. If they are too many, those from
+ * {@link #end} on are left to a further walk. Pure; not thread-safe.
  */
 final class SharedBlocks {
   /** Blocks, aliases and extents that are remembered: about 30 MiB of the heap. */
@@ -118,7 +118,7 @@ final class SharedBlocks {
   }
 
   /** Packing would take a chunk out of the index of deduplication. */
-  private static boolean isSmall(FileWalk.Target target) {
+  static boolean isSmall(FileWalk.Target target) {
     BlockInfo block = target.block();
     return block.logicalLength() < SMALL_BYTES
         && target.references() <= SMALL_REFERENCES

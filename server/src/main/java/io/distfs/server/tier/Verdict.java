@@ -23,19 +23,34 @@ final class Verdict {
 
   void add(FileWalk.File file, Selection selection) {
     boolean isLive = file.role() == FileWalk.Role.LIVE;
-    // A walk meets all live files before the first snapshot.
     if (!isLive && (file.role() != FileWalk.Role.SNAPSHOT || hasLiveFile)) {
       return;
     }
-    // A snapshot brings nothing back to replicas unless that class is set.
-    StorageClass wanted =
-        isLive || file.policy().hasClass() ? file.policy().storageClass() : present;
+    if (isLive && !hasLiveFile) {
+      discardSnapshots();
+    }
+    StorageClass wanted = wish(file, present);
     warmest = warmest == null || isWarmer(wanted, warmest) ? wanted : warmest;
     hasLiveFile |= isLive;
     isSelected |= selection.includes(file);
     isCold &= selection.isCold(file);
     isTooCold |= selection.includes(file) && selection.isCold(file) && isWarmer(wanted, present);
     packs &= file.policy().packs();
+  }
+
+  private void discardSnapshots() {
+    warmest = null;
+    isSelected = false;
+    isCold = true;
+    isTooCold = false;
+    packs = true;
+  }
+
+  /** A snapshot brings nothing back to replicas unless that class is set. */
+  static StorageClass wish(FileWalk.File file, StorageClass present) {
+    return file.role() == FileWalk.Role.LIVE || file.policy().hasClass()
+        ? file.policy().storageClass()
+        : present;
   }
 
   /**
@@ -54,7 +69,7 @@ final class Verdict {
     return warmest == null ? present : warmest;
   }
 
-  private static boolean isWarmer(StorageClass one, StorageClass other) {
+  static boolean isWarmer(StorageClass one, StorageClass other) {
     return StorageClass.WARMEST_FIRST.compare(one, other) < 0;
   }
 }

@@ -9,11 +9,13 @@ import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.raft.RaftEngine;
 import io.distfs.server.store.RocksDbMetaStore;
 import io.distfs.server.store.StoreSettings;
+import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.ServerId;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A leader over a real store that applies each entry at once. Confined to a thread. */
@@ -27,8 +29,12 @@ final class SoleLeader implements RaftEngine {
   private final MetadataState state;
 
   SoleLeader(Path directory) {
+    this(directory, Level.HIGHEST, () -> Clusters.CREATED);
+  }
+
+  SoleLeader(Path directory, int level, Supplier<Timestamp> clock) {
     store = RocksDbMetaStore.open(directory, StoreSettings.DEFAULT);
-    state = MetadataState.open(store, Clusters.ofThree(), Level.HIGHEST);
+    state = MetadataState.open(store, Clusters.ofThree(), level);
     ReportBoard board = new ReportBoard(() -> 0);
     var parts =
         new MetadataContext(
@@ -37,7 +43,7 @@ final class SoleLeader implements RaftEngine {
             board,
             Runnable::run,
             Runnable::run,
-            () -> Clusters.CREATED,
+            clock,
             () -> 0,
             Duration.ofMinutes(1));
     context =

@@ -206,7 +206,7 @@ public record Footprint(
       case Mutation.MarkStale _ -> noInodes(MutationKind.MARK_STALE);
       case Mutation.ResumeSession _ -> noInodes(MutationKind.RESUME_SESSION);
       case Mutation.SetSessionMode _ -> noInodes(MutationKind.SESSION_MODE);
-      case Mutation.SaveWalk _ -> noInodes(MutationKind.WALK);
+      case Mutation.SaveWalk _, Mutation.IndexReferences _ -> noInodes(MutationKind.WALK);
       case Mutation.CountUsage _ -> noInodes(MutationKind.COUNT_USAGE);
     };
   }

@@ -650,6 +650,9 @@ public sealed interface Mutation {
    */
   record SaveWalk(Walk walk, boolean complete, ByteString state) implements Mutation {}
 
+  /** Enters the next rows from before feature level 16 in the index of references. None. */
+  record IndexReferences() implements Mutation {}
+
   /**
    * As the only part of a {@link Together}: touches those that are unchanged, and no more. None.
    */

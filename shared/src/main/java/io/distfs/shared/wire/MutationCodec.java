@@ -69,6 +69,7 @@ public final class MutationCodec {
   private static final int PACK = 80;
   private static final int STORAGE = 81;
   private static final int SAVE_WALK = 90;
+  private static final int INDEX_REFERENCES = 91;
   private static final int COPY_NODES = 72;
   private static final int COPY_ATTRIBUTES = 73;
   private static final int UNLINK_IN_RUN = 74;
@@ -97,6 +98,7 @@ public final class MutationCodec {
       case Mutation.GrantRepack _ -> {}
       case Mutation.Repack repack -> RepackCodec.write(writer, repack);
       case Mutation.SaveWalk save -> WalkCodec.write(writer, save);
+      case Mutation.IndexReferences _ -> {}
       case Mutation.Pack pack -> RepackCodec.write(writer, pack);
       case Mutation.Storage storage -> MoveCodec.write(writer, storage.change());
       case Mutation.CopyNodes copy -> TreeCodec.write(writer, copy);
@@ -180,6 +182,7 @@ public final class MutationCodec {
       case GRANT_REPACK -> new Mutation.GrantRepack();
       case REPACK -> RepackCodec.readRepack(reader);
       case SAVE_WALK -> WalkCodec.readSave(reader);
+      case INDEX_REFERENCES -> new Mutation.IndexReferences();
       case PACK -> RepackCodec.readPack(reader);
       case STORAGE -> new Mutation.Storage(MoveCodec.read(reader));
       case COPY_NODES -> TreeCodec.readNodes(reader);
@@ -253,6 +256,7 @@ public final class MutationCodec {
       case Mutation.GrantRepack _ -> GRANT_REPACK;
       case Mutation.Repack _ -> REPACK;
       case Mutation.SaveWalk _ -> SAVE_WALK;
+      case Mutation.IndexReferences _ -> INDEX_REFERENCES;
       case Mutation.Pack _ -> PACK;
       case Mutation.Storage _ -> STORAGE;
       case Mutation.CopyNodes _ -> COPY_NODES;

@@ -248,6 +248,7 @@ public final class MutationSamples {
     all.put("claim", new Mutation.Claim(List.of(new InodeVersion(new InodeId(34), 9))));
     all.put("take-leases", new Mutation.TakeLeases(new SessionId(6)));
     all.put("count-usage", new Mutation.CountUsage());
+    all.put("index-references", new Mutation.IndexReferences());
     all.put("save-walk", new Mutation.SaveWalk(Walk.COMPACTION, true, ByteString.of("ab")));
     InodeId delegated = new InodeId(9);
     FileLock held = new FileLock(FileLock.Kind.RECORD, FileLock.Mode.SHARED, 1, 2, 3, 4);
