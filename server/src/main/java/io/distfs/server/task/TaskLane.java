@@ -1,5 +1,6 @@
 package io.distfs.server.task;
 
+import io.distfs.server.store.BackgroundReads;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.runtime.ThreadKind;
 import java.time.Duration;
@@ -55,15 +56,22 @@ public final class TaskLane implements AutoCloseable {
         });
   }
 
-  /** Runs something once, as soon as the thread is free. Its failure is only logged. */
+  /**
+   * Runs something once, as soon as the thread is free. Its failure is only logged, and its reads
+   * count for the task of that name.
+   */
   public void soon(String name, Runnable work) {
     try {
       thread.execute(
           () -> {
+            BackgroundReads reads = runner.reads(name);
+            reads.begin();
             try {
               work.run();
             } catch (RuntimeException | Error e) {
               ScheduledTask.log(name, e);
+            } finally {
+              reads.end();
             }
           });
     } catch (RejectedExecutionException _) {

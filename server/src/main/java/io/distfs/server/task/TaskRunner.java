@@ -6,6 +6,7 @@ import io.distfs.shared.metrics.Metrics;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -152,6 +153,11 @@ public final class TaskRunner implements Cancellation {
   /** Exports the rows read by background work, which may run outside the lanes. */
   public void exportReads(String name, BackgroundReads read) {
     reads.put(name, read);
+  }
+
+  /** Not exported unless a task has that name. */
+  BackgroundReads reads(String name) {
+    return Objects.requireNonNullElseGet(reads.get(name), BackgroundReads::new);
   }
 
   private Metrics.Source each(ToDoubleFunction<ScheduledTask> figure) {

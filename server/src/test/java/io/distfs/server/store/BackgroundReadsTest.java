@@ -8,10 +8,14 @@ import io.distfs.rules.row.MetaStore;
 import io.distfs.rules.row.Table;
 import io.distfs.server.task.ManualTask;
 import io.distfs.server.task.Step;
+import io.distfs.server.task.TaskLane;
+import io.distfs.server.task.TaskRunner;
 import io.distfs.server.task.TaskSpec;
+import io.distfs.shared.metrics.Metrics;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -65,6 +69,21 @@ class BackgroundReadsTest {
     assertThat(store.cachedBytes() - before).isLessThan(ROWS * ROW_BYTES / 20);
     walk(Table.BLOCK);
     assertThat(store.cachedBytes() - before).isGreaterThan(ROWS * ROW_BYTES / 2);
+  }
+
+  @Test
+  void workBetweenRoundsCountsForTheTaskOfItsName() {
+    TaskRunner runner = new TaskRunner(() -> 0, _ -> false, System::nanoTime);
+    Metrics metrics = new Metrics();
+    runner.export(metrics);
+    try (TaskLane lane = runner.lane("test")) {
+      lane.repeat(TaskSpec.onEveryServer("walk", Duration.ofDays(1)), () -> {});
+      CompletableFuture<Boolean> done = new CompletableFuture<>();
+      lane.soon("walk", () -> walk(Table.BLOCK));
+      lane.soon("other", () -> done.complete(true));
+      assertThat(done).succeedsWithin(Duration.ofMinutes(1));
+    }
+    assertThat(metrics.scrape()).contains("task_rows_read_total{task=\"walk\"} " + ROWS + ".0");
   }
 
   private static ManualTask run(Runnable work) {
