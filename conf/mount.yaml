@@ -43,6 +43,9 @@
 # How long mounting waits for a server to respond.
 #wait: 30s
 
+# Memory from which the limits of the heap, network buffers and metadata caches derive; auto is a quarter of the RAM or cgroup limit, at least 1GiB, and for a mount at most 16GiB (2GiB with --embedded).
+#memory: auto
+
 # Off-heap memory for the read cache.
 #block-cache: 128MiB
 

@@ -22,8 +22,11 @@
 # Size of each preallocated block file; auto is 1GiB, more above 8TiB, less on a small disk.
 #block-file-size: auto
 
-# Off-heap metadata read cache; more helps with many small files.
-#metadata-cache: 64MiB
+# Memory from which the limits of the heap, network buffers and metadata caches derive; auto is a quarter of the RAM or cgroup limit, at least 1GiB, and for a mount at most 16GiB (2GiB with --embedded).
+#memory: auto
+
+# Off-heap metadata read cache; auto is 64MiB plus a quarter of 'memory' above 1GiB.
+#metadata-cache: auto
 
 # Off-heap metadata write buffer (memtables); auto is 128MiB, less on a disk below 4GiB.
 #metadata-buffer: auto

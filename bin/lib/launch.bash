@@ -5,6 +5,8 @@
 launch_folder=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")
 # shellcheck source=bin/lib/java.bash
 source "$launch_folder/java.bash"
+# shellcheck source=bin/lib/limits.bash
+source "$launch_folder/limits.bash"
 
 # Prints the folder that holds lib/ and native/; fails with what to do where there is none.
 distribution_folder() {
@@ -182,7 +184,10 @@ launch() {
   # files in the working folder: a profiler would fill that, and see nothing. Give the JVM another.
   export _JAVA_SR_SIGNUM=${_JAVA_SR_SIGNUM:-38}
   # Few malloc arenas: with one per thread, freed native memory stays resident.
-  export MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX:-2}
+  # A value that an earlier launcher has exported is not the user's choice.
+  if [[ -z ${MALLOC_ARENA_MAX-} || $MALLOC_ARENA_MAX == "${DISTFS_DERIVED_ARENAS-}" ]]; then
+    export MALLOC_ARENA_MAX=${malloc_arenas:-2} DISTFS_DERIVED_ARENAS=${malloc_arenas:-2}
+  fi
   # Huge pages for native memory too: the tables that RocksDB keeps.
   export GLIBC_TUNABLES=${GLIBC_TUNABLES:-glibc.malloc.hugetlb=1}
   # Arguments and paths are decoded by the locale. The caller's may not be installed (that of another

@@ -36,6 +36,7 @@ servers:
   priorityClassName: system-cluster-critical
   # Further keys of server.yaml.
   config: {}
+  # The key `memory` defaults to the request or a quarter of the limit, whichever is more, and at least 1Gi.
   resources:
     requests: {cpu: 100m, memory: 1Gi}
   nodeSelector: {}
@@ -54,6 +55,7 @@ mount:
   # Further keys of mount.yaml.
   config: {}
   # A node runs two mount pods during an upgrade.
+  # The key `memory` defaults to the request or a quarter of the limit, whichever is more, and at least 1Gi.
   resources:
     requests: {cpu: 100m, memory: 512Mi}
 

@@ -35,6 +35,9 @@ automountServiceAccountToken: false
 {{ include "distfs.image" . }}
 command: [bash, -ec, 'install -m 600 /keys/* /etc/distfs/; exec "$@"', --]
 env:
+  - name: DISTFS_MEMORY_REQUEST
+    valueFrom:
+      resourceFieldRef: {resource: requests.memory}
   - name: SERVERS
     {{- if .Values.external.servers }}
     value: {{ .Values.external.servers | quote }}

@@ -60,6 +60,9 @@ spec:
             - name: POD
               valueFrom:
                 fieldRef: {fieldPath: metadata.name}
+            - name: DISTFS_MEMORY_REQUEST
+              valueFrom:
+                resourceFieldRef: {resource: requests.memory}
             - name: CONFIG
               {{- if eq $servers.address "dns" }}
               {{- $_ := set $fixed "address" (printf "$(POD).%s-server.%s.svc.%s:7400" .Release.Name .Release.Namespace $servers.clusterDomain) }}

@@ -3,6 +3,7 @@ package io.distfs.cli.doctor;
 import io.distfs.cli.doctor.Findings.Code;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.key.NodeKey;
+import io.distfs.shared.sizing.Hardware;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileStore;
@@ -51,6 +52,7 @@ record FileChecks(Findings findings) {
           }
           state(data);
           filesystem(data, Files.getFileStore(data).type());
+          MetadataDiskCheck.run(findings, data, Hardware.diskOf(data));
           permissions(data);
         });
   }

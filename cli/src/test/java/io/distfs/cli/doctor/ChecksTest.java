@@ -15,7 +15,9 @@ import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.Program;
 import io.distfs.shared.message.ServerReport;
+import io.distfs.shared.sizing.DiskKind;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -64,6 +66,21 @@ class ChecksTest {
     assertThat(findings.text())
         .contains("passed   kernel", "skipped  memory")
         .doesNotContain("passed   memory");
+  }
+
+  @Test
+  void onlyLargeMetadataOnARotationalDiskIsAFinding() throws IOException {
+    Path table = write("meta/generation-000001/000007.sst", "small");
+    MetadataDiskCheck.run(findings, root, DiskKind.ROTATIONAL);
+    try (RandomAccessFile sparse = new RandomAccessFile(table.toFile(), "rw")) {
+      sparse.setLength(MetadataDiskCheck.LARGE_BYTES);
+    }
+    MetadataDiskCheck.run(findings, root, DiskKind.SOLID_STATE);
+    MetadataDiskCheck.run(findings, root, DiskKind.UNKNOWN);
+    assertThat(codes()).isEmpty();
+
+    MetadataDiskCheck.run(findings, root, DiskKind.ROTATIONAL);
+    assertThat(codes()).containsExactly("DATA_FILESYSTEM");
   }
 
   @Test

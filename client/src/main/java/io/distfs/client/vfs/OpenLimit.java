@@ -31,7 +31,8 @@ final class OpenLimit {
   <T> T open(Supplier<T> opening) {
     if (open.get() >= most) {
       throw new FsException(
-          Errno.ENFILE, most + " files and directories are open; a larger heap (-Xmx) allows more");
+          Errno.ENFILE,
+          most + " files and directories are open; a larger heap ('memory' or -Xmx) allows more");
     }
     T opened = opening.get();
     int _ = open.incrementAndGet();

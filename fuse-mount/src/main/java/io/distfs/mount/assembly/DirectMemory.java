@@ -1,17 +1,17 @@
 package io.distfs.mount.assembly;
 
-import com.sun.management.HotSpotDiagnosticMXBean;
 import io.distfs.mount.config.MountKeys;
 import io.distfs.shared.config.Config;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
-import java.lang.management.ManagementFactory;
+import io.distfs.shared.sizing.Hardware;
 
 /**
  * The memory a mount takes outside its heap: block cache, write buffer, and what is on its way over
  * the network (with an embedded server, on both ends). All of it counts against {@code
  * -XX:MaxDirectMemorySize}; a cache that grew past that would fail in the middle of a read, so a
- * configuration that does not fit is refused at the start. Stateless.
+ * configuration that does not fit is refused at the start. The launcher derives a limit that fits,
+ * unless the user gives one. Stateless.
  */
 final class DirectMemory {
   /**
@@ -29,7 +29,7 @@ final class DirectMemory {
   static void requireRoomFor(Config config) {
     long wanted =
         config.get(MountKeys.BLOCK_CACHE) + config.get(MountKeys.WRITE_BUFFER) + NETWORK_BYTES;
-    long limit = limitBytes();
+    long limit = Hardware.directBytesMax();
     if (wanted > limit) {
       throw new FsException(
           Errno.EINVAL,
@@ -44,15 +44,5 @@ final class DirectMemory {
               + wanted / MEBIBYTE
               + "m");
     }
-  }
-
-  /** What the JVM was told; without being told, its limit is that of the heap. */
-  private static long limitBytes() {
-    long told =
-        Long.parseLong(
-            ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
-                .getVMOption("MaxDirectMemorySize")
-                .getValue());
-    return told > 0 ? told : Runtime.getRuntime().maxMemory();
   }
 }

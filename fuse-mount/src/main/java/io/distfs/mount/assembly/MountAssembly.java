@@ -33,6 +33,7 @@ import io.distfs.mount.takeover.Tenure;
 import io.distfs.mount.takeover.TransferableMount;
 import io.distfs.server.EmbeddedServer;
 import io.distfs.shared.cluster.HostPort;
+import io.distfs.shared.config.ByteSize;
 import io.distfs.shared.config.Config;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -40,6 +41,9 @@ import io.distfs.shared.error.Reasons;
 import io.distfs.shared.http.HttpSettings;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.metrics.Metrics;
+import io.distfs.shared.sizing.Hardware;
+import io.distfs.shared.sizing.MemorySetting;
+import io.distfs.shared.sizing.Sizes;
 import io.distfs.shared.transport.RpcMetrics;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -79,6 +83,15 @@ public final class MountAssembly {
       Supervision supervision,
       Consumer<String> onWait) {
     DirectMemory.requireRoomFor(settings.config());
+    Sizes sizes = Hardware.sizes();
+    MemorySetting.log(
+        settings.config(),
+        "event loops %d, bulk connections per server %d, prefetch %s, busy FUSE workers %d"
+            .formatted(
+                sizes.clientEventLoops(),
+                sizes.bulkConnectionsMax(),
+                ByteSize.about(sizes.prefetchBytesMax()),
+                sizes.fuseWorkersBusyMax()));
     Predecessor predecessor =
         supervision.invocation().takesOver()
             ? Predecessor.find(

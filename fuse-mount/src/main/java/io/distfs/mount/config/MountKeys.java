@@ -13,6 +13,7 @@ import io.distfs.shared.config.ConfigSchema;
 import io.distfs.shared.config.ConfigType;
 import io.distfs.shared.http.HttpKeys;
 import io.distfs.shared.logging.Verbosity;
+import io.distfs.shared.sizing.MemorySetting;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -266,6 +267,7 @@ public final class MountKeys {
           OWN_ROOT,
           OPERATION_DEADLINE,
           WAIT,
+          MemorySetting.KEY,
           BLOCK_CACHE,
           WRITE_BUFFER,
           READAHEAD,

@@ -35,6 +35,16 @@ final class Device {
 
   private static final MethodHandle READV = LibC.function("readv", TRANSFER);
 
+  private static final MethodHandle POLL =
+      LibC.function(
+          "poll",
+          FunctionDescriptor.of(
+              ValueLayout.JAVA_INT,
+              ValueLayout.ADDRESS,
+              ValueLayout.JAVA_LONG,
+              ValueLayout.JAVA_INT));
+  private static final short POLLIN = 1;
+
   private final int descriptor;
   private final UnansweredRequests unanswered;
 
@@ -88,6 +98,17 @@ final class Device {
     try {
       long count = (long) READV.invokeExact(state, descriptor, vector, 2L);
       return count < 0 ? -LibC.errno(state) : (int) count;
+    } catch (Throwable e) {
+      throw thrown(e);
+    }
+  }
+
+  /** Whether a read would return at once. */
+  boolean hasRequest() {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment entry = arena.allocateFrom(ValueLayout.JAVA_INT, descriptor, 0);
+      entry.set(ValueLayout.JAVA_SHORT, Integer.BYTES, POLLIN);
+      return (int) POLL.invokeExact(LibC.state(arena), entry, 1L, 0) > 0;
     } catch (Throwable e) {
       throw thrown(e);
     }

@@ -19,6 +19,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.libc.Accounts;
 import io.distfs.shared.metrics.Metrics;
+import io.distfs.shared.sizing.Hardware;
 import java.lang.foreign.Arena;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -106,7 +107,7 @@ public final class DirectMount implements FuseAdapter {
             settings.nodes(),
             exchange -> serve(exchange, dispatcher, calls),
             killed,
-            settings.threads());
+            new Workers.Counts(settings.threads(), Hardware.sizes().fuseWorkersBusyMax()));
     this.transfer =
         new DeviceTransfer(
             new DeviceTransfer.Parts(

@@ -1,5 +1,9 @@
 package io.distfs.mount.direct;
 
+import static io.distfs.mount.direct.KernelStructs.READ_IN;
+import static io.distfs.mount.direct.KernelStructs.WRITE_IN;
+import static io.distfs.mount.direct.KernelStructs.at;
+
 import io.distfs.client.call.BeforeWait;
 import io.distfs.mount.adapter.FailedLookups;
 import io.distfs.mount.adapter.KilledCallers;
@@ -9,6 +13,7 @@ import io.distfs.shared.error.Errno;
 import java.lang.foreign.Arena;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +28,10 @@ import org.slf4j.LoggerFactory;
 final class Workers {
   private static final Logger LOG = LoggerFactory.getLogger(Workers.class);
 
-  /** How many read at once: measured, docs/internals/decisions/direct-adapter.md. */
+  /**
+   * How many read at once. With more, an INTERRUPT could overtake its lock request, or a lock
+   * request an earlier RELEASE.
+   */
   private static final int LEADERS = 1;
 
   /**
@@ -33,6 +41,12 @@ final class Workers {
   private static final int THREADS_MAX = 64;
 
   private static final long IDLE_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
+
+  /** Shorter reads and writes take less time than waking another worker. */
+  private static final int LONG_REQUEST_BYTES = 64 << 10;
+
+  private static final long READ_SIZE = at(READ_IN, "size");
+  private static final long WRITE_SIZE = at(WRITE_IN, "size");
 
   private final Device device;
   private final NodeIds nodes;
@@ -44,6 +58,10 @@ final class Workers {
   private final AtomicInteger threads;
   private final AtomicInteger started = new AtomicInteger();
   private final CountDownLatch ended = new CountDownLatch(1);
+
+  /** One permit for each long request that may be in progress beside the leader's. */
+  private final Semaphore spareCores;
+
   private volatile boolean failed;
   private volatile boolean stopped;
 
@@ -53,12 +71,20 @@ final class Workers {
     void handle(Exchange exchange);
   }
 
-  Workers(Device device, NodeIds nodes, Dispatch dispatch, KilledCallers killed, int threadCount) {
+  /**
+   * How many workers there are.
+   *
+   * @param busyMax how many of them may work without having blocked
+   */
+  record Counts(int threads, int busyMax) {}
+
+  Workers(Device device, NodeIds nodes, Dispatch dispatch, KilledCallers killed, Counts counts) {
     this.device = device;
     this.nodes = nodes;
     this.dispatch = dispatch;
     this.killed = killed;
-    this.threadCount = threadCount;
+    this.threadCount = counts.threads();
+    this.spareCores = new Semaphore(Math.min(counts.busyMax(), threadCount) - 1);
     this.threads = new AtomicInteger(threadCount);
   }
 
@@ -212,7 +238,11 @@ final class Workers {
 
     private void handle() {
       slot.begin(exchange.unique(), exchange.pid(), asks(exchange.opcode()));
+      boolean hasSpareCore = isLong(exchange) && spareCores.tryAcquire();
       try {
+        if (hasSpareCore && device.hasRequest()) {
+          handLeadOn();
+        }
         dispatch.handle(exchange);
       } catch (RuntimeException | Error e) {
         // The top of a request: going further would leave the caller waiting and end the mount for
@@ -224,8 +254,21 @@ final class Workers {
         exchange.errorUnlessAnswered(errno);
       } finally {
         slot.end();
+        if (hasSpareCore) {
+          spareCores.release();
+        }
       }
     }
+  }
+
+  /** These may block at any time, so no later request relies on their order. */
+  private static boolean isLong(Exchange exchange) {
+    return switch (exchange.opcode()) {
+      case Opcodes.READ -> exchange.intAt(READ_SIZE) >= LONG_REQUEST_BYTES;
+      case Opcodes.WRITE -> exchange.intAt(WRITE_SIZE) >= LONG_REQUEST_BYTES;
+      case Opcodes.READDIR, Opcodes.READDIRPLUS -> true;
+      default -> false;
+    };
   }
 
   private static KilledCallers.Asks asks(int opcode) {

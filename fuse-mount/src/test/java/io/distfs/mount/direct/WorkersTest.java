@@ -4,18 +4,66 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.mount.adapter.KilledCallers;
 import io.distfs.mount.adapter.NodeIds;
+import io.distfs.mount.point.DescriptorSocket;
 import io.distfs.shared.id.InodeId;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class WorkersTest {
   private static final int NO_DESCRIPTOR = -1;
 
   @Test
+  void queuedRequestIsServedBesideALongOne() throws InterruptedException {
+    CompletableFuture<Boolean> second = new CompletableFuture<>();
+    Workers.Dispatch dispatch =
+        exchange -> {
+          if (exchange.opcode() == Opcodes.READDIR) {
+            boolean _ = second.completeOnTimeout(false, 10, TimeUnit.SECONDS).join();
+          } else {
+            second.complete(true);
+          }
+        };
+    DescriptorSocket.Pair pair = DescriptorSocket.pair(DescriptorSocket.Type.PACKETS);
+    try (DescriptorSocket device = pair.ours();
+        KilledCallers killed = new KilledCallers((_, _) -> {})) {
+      try (DescriptorSocket kernel = pair.theirs()) {
+        kernel.send(request(Opcodes.READDIR), List.of());
+        kernel.send(request(Opcodes.GETATTR), List.of());
+      }
+      Workers workers =
+          new Workers(
+              new Device(device.descriptor()),
+              new NodeIds(InodeId.ROOT),
+              dispatch,
+              killed,
+              new Workers.Counts(2, 2));
+      workers.start();
+      workers.gate().open();
+
+      assertThat(workers.awaitEnd(Duration.ofSeconds(20))).isTrue();
+      assertThat(second).isCompletedWithValue(true);
+    }
+  }
+
+  private static byte[] request(int opcode) {
+    return ByteBuffer.allocate(80).order(ByteOrder.nativeOrder()).putInt(80).putInt(opcode).array();
+  }
+
+  @Test
   void anEndWithoutAnUnmountIsAFailure() throws InterruptedException {
     try (KilledCallers killed = new KilledCallers((_, _) -> {})) {
       Workers workers =
-          new Workers(new Device(NO_DESCRIPTOR), new NodeIds(InodeId.ROOT), _ -> {}, killed, 2);
+          new Workers(
+              new Device(NO_DESCRIPTOR),
+              new NodeIds(InodeId.ROOT),
+              _ -> {},
+              killed,
+              new Workers.Counts(2, 1));
       workers.start();
       workers.gate().open();
       assertThat(workers.awaitEnd(Duration.ofSeconds(20))).isTrue();

@@ -17,8 +17,8 @@ record ServerPools(
     ExecutorService builders,
     ExecutorService movers,
     ExecutorService decoders) {
-  private static final int READERS = 4;
-  private static final int READS_QUEUED_MAX = 1024;
+  private static final int READERS = Hardware.sizes().queryThreads();
+  private static final int READS_QUEUED_MAX = 256 * READERS;
 
   /** For abandons and salvage; each disk has its own threads for reads and writes. */
   private static final int BLOCK_REQUESTS = 4;

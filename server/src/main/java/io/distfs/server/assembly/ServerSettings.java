@@ -4,6 +4,7 @@ import io.distfs.server.store.StoreSettings;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.sizing.Hardware;
 import io.distfs.shared.transport.OtherUsers;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -113,8 +114,8 @@ public record ServerSettings(
 
   /** All defaults. */
   public static ServerSettings of(Path data, HostPort listen) {
-    return new ServerSettings(
-        data, listen, 0, 0, StoreSettings.DEFAULT, SESSION_DEFAULT, OtherUsers.REFUSED);
+    var store = new StoreSettings(Hardware.sizes().metadataCacheBytes(), StoreSettings.AUTO);
+    return new ServerSettings(data, listen, 0, 0, store, SESSION_DEFAULT, OtherUsers.REFUSED);
   }
 
   /**

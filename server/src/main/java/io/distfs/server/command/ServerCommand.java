@@ -3,6 +3,7 @@ package io.distfs.server.command;
 import io.distfs.server.assembly.LiveSettings;
 import io.distfs.server.assembly.ServerSettings;
 import io.distfs.shared.cluster.HostPort;
+import io.distfs.shared.config.ByteSize;
 import io.distfs.shared.config.Config;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -15,6 +16,10 @@ import io.distfs.shared.logging.ProgramLog;
 import io.distfs.shared.metrics.Metrics;
 import io.distfs.shared.signal.Hangup;
 import io.distfs.shared.signal.Reload;
+import io.distfs.shared.sizing.DiskKind;
+import io.distfs.shared.sizing.Hardware;
+import io.distfs.shared.sizing.MemorySetting;
+import io.distfs.shared.sizing.Sizes;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -109,6 +114,7 @@ final class ServerCommand implements Callable<Integer> {
     if (note != null) {
       FirstStart.prepare(server, note);
     }
+    logSizes(settings);
     // Before the server, so that bad settings fail at once and probes work during a long start.
     Map<String, Route> starting = Endpoints.of(new Metrics(), () -> "starting");
     AtomicReference<Supplier<Map<String, Route>>> routes = new AtomicReference<>(() -> starting);
@@ -116,6 +122,18 @@ final class ServerCommand implements Callable<Integer> {
       web.set(started);
       return new ServerRun(server).untilStopped(routes::set);
     }
+  }
+
+  private static void logSizes(Config settings) {
+    Sizes sizes = Hardware.sizes();
+    MemorySetting.log(
+        settings,
+        "metadata cache %s, event loops %d, query threads %d, readers per SSD %d"
+            .formatted(
+                ByteSize.about(settings.get(ServerKeys.METADATA_CACHE)),
+                sizes.serverEventLoops(),
+                sizes.queryThreads(),
+                sizes.diskThreads(DiskKind.SOLID_STATE)));
   }
 
   private static void reload(Config settings, @Nullable WebServer web) {

@@ -19,6 +19,8 @@ import io.distfs.shared.health.DiskStatus;
 import io.distfs.shared.http.HttpKeys;
 import io.distfs.shared.http.HttpSettings;
 import io.distfs.shared.logging.Verbosity;
+import io.distfs.shared.sizing.Hardware;
+import io.distfs.shared.sizing.MemorySetting;
 import io.distfs.shared.transport.OtherUsers;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -89,9 +91,10 @@ final class ServerKeys {
   static final ConfigKey<Long> METADATA_CACHE =
       ConfigKey.of(
           "metadata-cache",
-          ConfigType.bytes(8 * MIB, TIB),
-          ByteSize.text(StoreSettings.DEFAULT.cacheBytes()),
-          "Off-heap metadata read cache; more helps with many small files.");
+          ConfigType.orWord(
+              AUTO, Hardware.sizes().metadataCacheBytes(), ConfigType.bytes(8 * MIB, TIB)),
+          AUTO,
+          "Off-heap metadata read cache; auto is 64MiB plus a quarter of 'memory' above 1GiB.");
 
   static final ConfigKey<Long> METADATA_BUFFER =
       ConfigKey.of(
@@ -177,6 +180,7 @@ final class ServerKeys {
           DISKS,
           CAPACITY,
           BLOCK_FILE_SIZE,
+          MemorySetting.KEY,
           METADATA_CACHE,
           METADATA_BUFFER,
           SESSION_TIMEOUT,

@@ -1,5 +1,6 @@
 package io.distfs.server.store;
 
+import io.distfs.shared.sizing.DiskKind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.BooleanSupplier;
@@ -10,7 +11,8 @@ public final class Checkpoints {
 
   /** As {@link RocksDbMetaStore#verify}, of a checkpoint, which stays unchanged. */
   public static void verify(Path checkpoint, BooleanSupplier isCancelled) {
-    try (RocksTuning tuning = new RocksTuning(StoreSettings.DEFAULT, Long.MAX_VALUE)) {
+    try (RocksTuning tuning =
+        new RocksTuning(StoreSettings.DEFAULT, Long.MAX_VALUE, DiskKind.UNKNOWN)) {
       Generation generation = Generation.openCheckpoint(checkpoint, tuning);
       try {
         ChecksumScan.run(generation, isCancelled);

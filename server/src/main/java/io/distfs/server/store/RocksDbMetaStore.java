@@ -5,6 +5,7 @@ import io.distfs.server.damage.MetadataDamage;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.file.DurableFile;
+import io.distfs.shared.sizing.Hardware;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,7 +59,7 @@ public final class RocksDbMetaStore implements DurableMetaStore {
    */
   public static RocksDbMetaStore open(Path folder, StoreSettings settings) {
     StateFolders folders = new StateFolders(folder);
-    RocksTuning tuning = new RocksTuning(settings, diskBytes(folder));
+    RocksTuning tuning = new RocksTuning(settings, diskBytes(folder), Hardware.diskOf(folder));
     try {
       return new RocksDbMetaStore(folders, tuning);
     } catch (IOException e) {

@@ -1,6 +1,9 @@
 package io.distfs.server.store;
 
 import io.distfs.rules.row.Table;
+import io.distfs.shared.sizing.DiskKind;
+import io.distfs.shared.sizing.Hardware;
+import io.distfs.shared.sizing.Sizes;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -16,7 +19,9 @@ import org.rocksdb.DBOptions;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
+import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
+import org.rocksdb.TablePropertiesCollectorFactory;
 import org.rocksdb.WriteBufferManager;
 
 /**
@@ -39,7 +44,6 @@ final class RocksTuning implements AutoCloseable {
   private static final int BLOOM_BITS_PER_KEY = 10;
   private static final long DATA_BLOCK_BYTES = 8 << 10;
   private static final long INDEX_PARTITION_BYTES = 4 << 10;
-  private static final int CACHE_SHARD_BITS = 2;
   private static final int FORMAT_VERSION = 5;
 
   /** Inline data from here on goes into blob files, which compactions do not rewrite. */
@@ -55,11 +59,12 @@ final class RocksTuning implements AutoCloseable {
   private static final long ARENA_BLOCK_BYTES = 64 << 10;
 
   private static final int MEMTABLES_MAX = 3;
-  private static final int BACKGROUND_JOBS_MAX = 2;
-  private static final int OPEN_FILES_MAX = 1024;
   private static final long INFO_LOG_BYTES_MAX = 4 << 20;
   private static final int INFO_LOGS_MAX = 3;
   private static final long MANIFEST_BYTES_MAX = 16 << 20;
+
+  /** A file is compacted if half of so many consecutive keys are tombstones: 0.5 ms of a scan. */
+  private static final long TOMBSTONE_WINDOW = 16_384;
 
   static {
     RocksDB.loadLibrary();
@@ -72,10 +77,14 @@ final class RocksTuning implements AutoCloseable {
   private final DBOptions database;
   private final Map<Table, ColumnFamilyOptions> tables = new EnumMap<>(Table.class);
 
-  RocksTuning(StoreSettings settings, long diskBytes) {
+  RocksTuning(StoreSettings settings, long diskBytes, DiskKind disk) {
+    Sizes sizes = Hardware.sizes();
     memtableBytes = settings.memtableBytesOn(diskBytes);
     // Memtables are charged to the cache, and would else leave it nothing.
-    cache = new LRUCache(settings.cacheBytes() + memtableBytes, CACHE_SHARD_BITS);
+    cache =
+        new LRUCache(
+            settings.cacheBytes() + memtableBytes,
+            Integer.numberOfTrailingZeros(sizes.metadataCacheShards(settings.cacheBytes())));
     memtables = new WriteBufferManager(memtableBytes, cache, false);
     database =
         new DBOptions()
@@ -83,8 +92,8 @@ final class RocksTuning implements AutoCloseable {
             .setCreateMissingColumnFamilies(true)
             .setAtomicFlush(true)
             .setWriteBufferManager(memtables)
-            .setMaxBackgroundJobs(BACKGROUND_JOBS_MAX)
-            .setMaxOpenFiles(OPEN_FILES_MAX)
+            .setMaxBackgroundJobs(sizes.metadataJobs(disk))
+            .setMaxOpenFiles(Sizes.metadataOpenFiles(Hardware.descriptorsMax()))
             // It would take 70 MiB for each new table: all there is on a nearly full disk.
             .setAllowFAllocate(false)
             .setBytesPerSync(1 << 20)
@@ -134,8 +143,10 @@ final class RocksTuning implements AutoCloseable {
   }
 
   private ColumnFamilyOptions options(Table table) {
+    boolean hasBlobs = table == Table.INLINE || table == Table.HISTORY;
+    // Compacting a table with blobs rewrites them, for which the disk may have no space.
     ColumnFamilyOptions options =
-        new ColumnFamilyOptions()
+        (hasBlobs ? new ColumnFamilyOptions() : compactingOnDeletion())
             .setTableFormatConfig(blocks())
             .setWriteBufferSize(memtableBytes)
             .setMaxWriteBufferNumber(MEMTABLES_MAX)
@@ -145,7 +156,7 @@ final class RocksTuning implements AutoCloseable {
     if (hasPrefix(table)) {
       options.useFixedLengthPrefixExtractor(PREFIX_BYTES);
     }
-    if (table == Table.INLINE || table == Table.HISTORY) {
+    if (hasBlobs) {
       options
           .setEnableBlobFiles(true)
           .setMinBlobSize(BLOB_BYTES_MIN)
@@ -154,6 +165,17 @@ final class RocksTuning implements AutoCloseable {
           .setEnableBlobGarbageCollection(true);
     }
     return options;
+  }
+
+  /** Scans step over tombstones until a compaction. In Java only {@link Options} has the setter. */
+  private static ColumnFamilyOptions compactingOnDeletion() {
+    try (Options options = new Options();
+        var collector =
+            TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
+                TOMBSTONE_WINDOW, TOMBSTONE_WINDOW / 2, 0)) {
+      options.setTablePropertiesCollectorFactory(List.of(collector));
+      return new ColumnFamilyOptions(options);
+    }
   }
 
   private BlockBasedTableConfig blocks() {

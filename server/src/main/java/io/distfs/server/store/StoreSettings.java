@@ -12,7 +12,7 @@ public record StoreSettings(long cacheBytes, long memtableBytes) {
   /** Memtables of a size that suits the disk. */
   public static final long AUTO = 0;
 
-  /** What a server uses unless told otherwise. */
+  /** For a small machine, and for a store that is read only once. */
   public static final StoreSettings DEFAULT = new StoreSettings(64L << 20, AUTO);
 
   /** Least of each: below it every read and write goes to disk. */

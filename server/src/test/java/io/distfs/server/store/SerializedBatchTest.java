@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.rules.row.MetaStore.Change;
 import io.distfs.rules.row.Table;
+import io.distfs.shared.sizing.DiskKind;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +39,7 @@ class SerializedBatchTest {
         changes.add(new Change(table, bytes(1 + length % 300), null));
       }
     }
-    RocksTuning tuning = new RocksTuning(SMALL, 1L << 30);
+    RocksTuning tuning = new RocksTuning(SMALL, 1L << 30, DiskKind.UNKNOWN);
     Generation generation = Generation.open(folder, tuning, new RocksErrors());
     try (WriteBatch expected = new WriteBatch()) {
       for (Change change : changes) {

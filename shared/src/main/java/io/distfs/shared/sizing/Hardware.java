@@ -1,7 +1,10 @@
 package io.distfs.shared.sizing;
 
+import com.sun.management.HotSpotDiagnosticMXBean;
+import com.sun.management.UnixOperatingSystemMXBean;
 import io.distfs.shared.runtime.Schedulers;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.slf4j.Logger;
@@ -25,13 +28,33 @@ public final class Hardware {
           ? Sizes.SMALL
           : new Sizes(
               Runtime.getRuntime().availableProcessors(),
-              Long.getLong(MEMORY_PROPERTY, Sizes.SMALL.memoryBytes()));
+              Long.getLong(MEMORY_PROPERTY, Sizes.SMALL.memoryBytes()),
+              Long.getLong("distfs.networkMemoryMax", Long.MAX_VALUE));
 
   private Hardware() {}
 
   /** The sizes for this process. They follow its cgroup and {@code -XX:ActiveProcessorCount}. */
   public static Sizes sizes() {
     return SIZES;
+  }
+
+  /** The JVM's limit on direct memory, which by default is that of its heap. */
+  public static long directBytesMax() {
+    long given =
+        Long.parseLong(
+            ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
+                .getVMOption("MaxDirectMemorySize")
+                .getValue());
+    return given > 0 ? given : Runtime.getRuntime().maxMemory();
+  }
+
+  /** The limit on open files; 0 if it is unknown. */
+  public static long descriptorsMax() {
+    return !IS_SIMULATED
+            && ManagementFactory.getOperatingSystemMXBean()
+                instanceof UnixOperatingSystemMXBean unix
+        ? unix.getMaxFileDescriptorCount()
+        : 0;
   }
 
   /** The kind of disk that holds an existing file or directory. Never fails. */

@@ -8,8 +8,9 @@ package io.distfs.shared.sizing;
  *
  * @param cores the processors that the process may use
  * @param memoryBytes the {@code memory} setting
+ * @param networkBytesMax what an explicit limit on direct memory leaves for the network
  */
-public record Sizes(int cores, long memoryBytes) {
+public record Sizes(int cores, long memoryBytes, long networkBytesMax) {
   private static final long MIB = 1L << 20;
 
   /** The smallest sizes. */
@@ -19,6 +20,11 @@ public record Sizes(int cores, long memoryBytes) {
     if (cores < 1 || memoryBytes < 1) {
       throw new IllegalArgumentException(cores + " cores and " + memoryBytes + " bytes of memory");
     }
+  }
+
+  /** Without an explicit limit on direct memory. */
+  public Sizes(int cores, long memoryBytes) {
+    this(cores, memoryBytes, Long.MAX_VALUE);
   }
 
   /** A server's event loops. One encrypts about 350 MB/s, so 16 fill two links of 25 Gbit/s. */
@@ -38,7 +44,7 @@ public record Sizes(int cores, long memoryBytes) {
 
   /** The direct memory for all network buffers, prefetched data included. */
   public long networkBytes() {
-    return Math.clamp(memoryBytes / 8, 192 * MIB, 1536 * MIB);
+    return Math.clamp(Math.min(memoryBytes / 8, networkBytesMax), 192 * MIB, 1536 * MIB);
   }
 
   /** The most that a mount prefetches. 128 MiB cover 25 Gbit/s for 40 ms. */
@@ -94,8 +100,8 @@ public record Sizes(int cores, long memoryBytes) {
     return Math.clamp(Math.min(4L * cores, memoryBytes / (128 * MIB)), 16, 64);
   }
 
-  /** The most threads that serve FUSE requests which do not block. */
-  public int fuseReadersMax() {
+  /** The most threads that work on FUSE requests without having blocked. */
+  public int fuseWorkersBusyMax() {
     return Math.clamp(cores / 2, 1, 8);
   }
 }

@@ -19,7 +19,7 @@ class SizesTest {
         sizes.metadataJobs(DiskKind.SOLID_STATE),
         sizes.diskThreads(DiskKind.SOLID_STATE),
         sizes.busyRepairCopies(DiskKind.SOLID_STATE),
-        sizes.fuseReadersMax(),
+        sizes.fuseWorkersBusyMax(),
         (int) (sizes.prefetchBytesMax() / MIB));
   }
 
@@ -70,6 +70,11 @@ class SizesTest {
         List.of(new Sizes(2, 64 * GIB), new Sizes(64, GIB), new Sizes(64, 64 * GIB));
     assertThat(machines).map(Sizes::repairThreads).containsExactly(16, 16, 64);
     assertThat(machines).map(Sizes::busyRepairCopiesMax).containsExactly(2, 4, 16);
+  }
+
+  @Test
+  void explicitLimitOnDirectMemoryBoundsThePrefetch() {
+    assertThat(new Sizes(64, 64 * GIB, 100 * MIB).prefetchBytesMax()).isEqualTo(16 * MIB);
   }
 
   @Test

@@ -60,12 +60,7 @@ public final class TestMount implements AutoCloseable {
       TestCluster cluster, Path folder, String javaOptions, String... more) {
     cluster.awaitLeader();
     return mount(
-        List.of(
-            "env",
-            "DISTFS_JAVA_OPTS="
-                + System.getenv().getOrDefault("DISTFS_JAVA_OPTS", "")
-                + " "
-                + javaOptions),
+        withJavaOptions(javaOptions),
         Checkout.bin("distfs-mount"),
         folder,
         Stream.concat(Stream.of("--servers", cluster.addresses()), Stream.of(more)).toList());
@@ -80,6 +75,11 @@ public final class TestMount implements AutoCloseable {
 
   /** Mounts with an embedded server whose data lies in {@code folder/data}. */
   public static TestMount embedded(Path folder, String... more) {
+    return embeddedInJvm(folder, "", more);
+  }
+
+  /** As {@link #embedded}, with further options for the JVM. */
+  public static TestMount embeddedInJvm(Path folder, String javaOptions, String... more) {
     List<String> arguments =
         new ArrayList<>(
             List.of(
@@ -88,7 +88,13 @@ public final class TestMount implements AutoCloseable {
                 "--listen",
                 "127.0.0.1:" + embeddedPort(folder)));
     arguments.addAll(List.of(more));
-    return mount(folder, arguments);
+    return mount(withJavaOptions(javaOptions), folder, arguments);
+  }
+
+  private static List<String> withJavaOptions(String more) {
+    return List.of(
+        "env",
+        "DISTFS_JAVA_OPTS=" + System.getenv().getOrDefault("DISTFS_JAVA_OPTS", "") + " " + more);
   }
 
   /** Mounts what an embedded mount serves a second time, at {@code folder/mnt}. */
