@@ -176,7 +176,7 @@ class HeldLeasesTest {
     clock.advance(Duration.ofMillis(1));
     LongStream.range(0, 4096).mapToObj(InodeId::new).forEach(held::drop);
 
-    assertThat(grantAll(100_000, 102_000, asked)).isEqualTo(2000);
+    assertThat(grantAll(100_000, 120_000, asked)).isEqualTo(20_000);
     assertThat(grantAll(0, 4096, asked)).isZero();
     LongStream.range(200_000, 210_000).mapToObj(InodeId::new).forEach(held::drop);
     assertThat(grantAll(0, 4096, asked)).as("once their times are no longer exact").isZero();
