@@ -28,6 +28,7 @@ import io.distfs.shared.message.VerifyReport;
 import io.distfs.shared.message.WithdrawLock;
 import io.distfs.shared.transport.BlockRpcs;
 import io.distfs.shared.transport.ClusterRpcs;
+import io.distfs.shared.transport.Flow;
 import io.distfs.shared.transport.Lane;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.MetadataRpcs;
@@ -244,7 +245,8 @@ public final class RpcServerCalls implements ServerCalls, LeaseCalls {
   }
 
   private static RpcClient.Outgoing outgoing(BlockPiece piece, Payload data) {
-    return new RpcClient.Outgoing(BlockCodec.encodePiece(piece), data);
+    return new RpcClient.Outgoing(
+        BlockCodec.encodePiece(piece), data, new Flow(piece.block().value(), 0));
   }
 
   private <R> CompletableFuture<R> command(

@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
 final class OpenDisk {
   private static final Logger LOG = LoggerFactory.getLogger(OpenDisk.class);
   private static final int SEALED_FILES_MAX = 3;
-  private static final int READS_QUEUED_MAX = 1024;
+  private static final int READS_QUEUED_MAX = 16_384;
 
   private final Path path;
   private final int busyRepairCopies;

@@ -214,7 +214,9 @@ public final class LeaseService {
       queries.ask(
           query,
           call.responder(),
-          (answer, told) -> call.reply(withLeases(query.query(), answer, told)));
+          (answer, told) ->
+              call.replyOrRepeat(
+                  withLeases(query.query(), answer, told), () -> query(query, call)));
     }
   }
 

@@ -56,7 +56,7 @@ public final class QueryService {
     ask(
         new LeasedQuery(SessionId.SYSTEM, Generation.NONE, query),
         call.responder(),
-        (answer, _) -> call.reply(answer));
+        (answer, _) -> call.replyOrRepeat(answer, () -> query(query, call)));
   }
 
   /** Sends the response to a query. */

@@ -59,9 +59,6 @@ public final class BlockService {
    */
   static final long IDLE_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
 
-  /** After so long whoever reads has asked another server, or this one again. */
-  private static final long AWAITED_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
-
   /**
    * A vectored read stops then: on a busy hard disk its seeks would outlast the client's timeout.
    */
@@ -74,6 +71,7 @@ public final class BlockService {
   private final BlockTable table;
   private final LongSupplier nanoClock;
   private final ConcurrentMap<BlockId, IncomingBlock> incoming = new ConcurrentHashMap<>();
+  private final ReadQueues queues;
   private volatile long askedNanos;
   private volatile BooleanSupplier draining = () -> false;
   private volatile BiPredicate<BlockRead, Call<BlockRead.Reply>> gateway = (_, _) -> false;
@@ -95,6 +93,7 @@ public final class BlockService {
     this.store = parts.store();
     this.table = parts.table();
     this.nanoClock = parts.nanoClock();
+    this.queues = new ReadQueues(nanoClock);
     this.askedNanos = nanoClock.getAsLong();
   }
 
@@ -273,17 +272,23 @@ public final class BlockService {
 
   /** {@code BLOCK_READ}: the bytes go from the mapping to the socket. */
   public void read(BlockRead wanted, Call<BlockRead.Reply> call) {
-    long arrivedNanos = noteRead(call.request());
+    noteRead(call.request());
+    call.continueWithMemory(
+        wanted.length(), store.contains(wanted.block()), () -> queueRead(wanted, call));
+  }
+
+  private void queueRead(BlockRead wanted, Call<BlockRead.Reply> call) {
     if (!call.request().fromServer()
         && !store.contains(wanted.block())
         && gateway.test(wanted, call)) {
       return;
     }
-    call.continueOn(store.readers(wanted.block()), () -> read(wanted, arrivedNanos, call));
+    ReadQueues.Ticket ticket = queues.ticket(call.responder());
+    call.continueOn(ticket.on(store.readers(wanted.block())), () -> read(wanted, ticket, call));
   }
 
-  private void read(BlockRead wanted, long arrivedNanos, Call<BlockRead.Reply> call) {
-    requireAwaited(arrivedNanos);
+  private void read(BlockRead wanted, ReadQueues.Ticket ticket, Call<BlockRead.Reply> call) {
+    ticket.requireAwaited();
     // Verified here, on the pool: that also brings the pages in, so that the event loop,
     // which sends them, does not wait for the disk.
     PinnedBlock pinned = store.read(wanted.block(), wanted.offset(), wanted.length());
@@ -293,23 +298,25 @@ public final class BlockService {
 
   /** {@code BLOCK_READV}: see {@link VectorRead}. */
   public void readVector(VectorRead wanted, Call<VectorRead.Reply> call) {
-    long arrivedNanos = noteRead(call.request());
-    List<BlockRead> ranges = wanted.ranges();
+    noteRead(call.request());
+    int bytes = wanted.ranges().stream().mapToInt(BlockRead::length).sum();
+    call.continueWithMemory(bytes, true, () -> queueVector(wanted.ranges(), call));
+  }
+
+  private void queueVector(List<BlockRead> ranges, Call<VectorRead.Reply> call) {
+    long arrivedNanos = nanoClock.getAsLong();
+    ReadQueues.Ticket ticket = queues.ticket(call.responder());
     VectorResponse response = new VectorResponse(store);
     IntConsumer read =
         index -> {
           if (index == 0 || nanoClock.getAsLong() - arrivedNanos <= VECTOR_NANOS_MAX) {
-            requireAwaited(arrivedNanos);
+            ticket.requireAwaited();
             response.add(index, ranges.get(index));
           }
         };
     var _ =
         ReadFanOut.run(
-                store,
-                ranges.stream().map(BlockRead::block).toList(),
-                AWAITED_NANOS_MAX,
-                read,
-                response::fail)
+                store, ranges.stream().map(BlockRead::block).toList(), ticket, read, response::fail)
             .thenRun(() -> response.send(call))
             .whenComplete(
                 (_, error) -> {
@@ -322,16 +329,17 @@ public final class BlockService {
 
   /** {@code BLOCK_LOCATE}: the client reads the files by itself. */
   public void locate(BlockLocate wanted, Call<BlockLocate.Reply> call) {
-    long arrivedNanos = noteRead(call.request());
+    noteRead(call.request());
+    ReadQueues.Ticket ticket = queues.ticket(call.responder());
     List<BlockId> blocks = wanted.blocks();
     List<BlockLocate.Place> places = Collections.synchronizedList(new ArrayList<>());
     IntConsumer place =
         index -> {
-          requireAwaited(arrivedNanos);
+          ticket.requireAwaited();
           addPlace(blocks.get(index), places);
         };
     call.replyLater(
-        ReadFanOut.run(store, blocks, AWAITED_NANOS_MAX, place, (_, _) -> {})
+        ReadFanOut.run(store, blocks, ticket, place, (_, _) -> {})
             .thenApply(_ -> new BlockLocate.Reply(places)));
   }
 
@@ -362,22 +370,10 @@ public final class BlockService {
     return Empty.MESSAGE;
   }
 
-  /**
-   * A read is carried out only as long as somebody waits for it: else a slow disk never recovers.
-   */
-  private void requireAwaited(long arrivedNanos) {
-    if (nanoClock.getAsLong() - arrivedNanos > AWAITED_NANOS_MAX) {
-      throw ReadFanOut.busy();
-    }
-  }
-
-  /** Returns the time of its arrival. */
-  private long noteRead(Request request) {
-    long arrivedNanos = nanoClock.getAsLong();
+  private void noteRead(Request request) {
     if (!request.fromServer()) {
-      askedNanos = arrivedNanos;
+      askedNanos = nanoClock.getAsLong();
     }
-    return arrivedNanos;
   }
 
   /** Gives up blocks whose writer is gone; called about once a second. */

@@ -6,6 +6,7 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.BlockBatch;
 import io.distfs.shared.message.BlockPiece;
+import io.distfs.shared.transport.Flow;
 import io.distfs.shared.transport.Lane;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.Payload;
@@ -50,7 +51,8 @@ final class Downstream {
       return; // broken already: the block is lost for the rest of the chain
     }
     RpcClient.Outgoing message =
-        new RpcClient.Outgoing(BlockCodec.encodePiece(piece.along(rest)), payload.retain());
+        new RpcClient.Outgoing(
+            BlockCodec.encodePiece(piece.along(rest)), payload.retain(), flow(piece));
     Duration limit = limit();
     if (last) {
       var _ =
@@ -77,13 +79,19 @@ final class Downstream {
   CompletableFuture<List<BlockPiece.Reply>> forward(BlockBatch batch, Payload payload) {
     BlockBatch onward =
         new BlockBatch(batch.blocks().stream().map(block -> block.along(rest)).toList());
-    var message = new RpcClient.Outgoing(BlockCodec.encodeBatch(onward), payload.retain());
+    var message =
+        new RpcClient.Outgoing(
+            BlockCodec.encodeBatch(onward), payload.retain(), flow(batch.blocks().getFirst()));
     return rpc.call(next, Lane.BULK, MessageKind.BLOCK_BATCH, message, limit())
         .thenApply(
             answer -> {
               answer.payload().close();
               return BlockCodec.decodeBatchReply(answer.header(), batch.blocks().size());
             });
+  }
+
+  private Flow flow(BlockPiece piece) {
+    return new Flow(piece.block().value(), rest.size() + 1);
   }
 
   private Duration limit() {

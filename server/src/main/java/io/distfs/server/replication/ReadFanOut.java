@@ -34,7 +34,7 @@ final class ReadFanOut {
   static CompletableFuture<Void> run(
       DiskArray store,
       List<BlockId> blocks,
-      long nanosMax,
+      ReadQueues.Ticket ticket,
       IntConsumer read,
       ObjIntConsumer<FsException> refused) {
     Map<Executor, List<Integer>> byDisk = new HashMap<>();
@@ -52,12 +52,13 @@ final class ReadFanOut {
                   .map(
                       disk ->
                           CompletableFuture.runAsync(
-                              () -> disk.getValue().forEach(read::accept), disk.getKey()))
+                              () -> disk.getValue().forEach(read::accept),
+                              ticket.on(disk.getKey())))
                   .toArray(CompletableFuture<?>[]::new));
       return byDisk.size() < 2
           ? all
           : Scheduler.current()
-              .orTimeout(all, Duration.ofNanos(nanosMax))
+              .orTimeout(all, Duration.ofNanos(ReadQueues.AWAITED_NANOS_MAX))
               .exceptionallyCompose(
                   error ->
                       CompletableFuture.failedFuture(

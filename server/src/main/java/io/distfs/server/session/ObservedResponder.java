@@ -39,6 +39,11 @@ record ObservedResponder(Responder target, Runnable onResponse) implements Respo
   }
 
   @Override
+  public boolean reserve(int bytes, boolean isMapped, Runnable retry) {
+    return target.reserve(bytes, isMapped, retry);
+  }
+
+  @Override
   public void afterWhile(long nanos, Runnable task) {
     target.afterWhile(nanos, task);
   }

@@ -28,6 +28,24 @@ public record Call<R>(Rpc<?, R> rpc, Request request, Responder responder) {
     responder.reply(encode(response), payload);
   }
 
+  /**
+   * Responds, unless a large response finds no network memory. Then it is discarded, and the
+   * handler runs again in its turn, on an event loop. For requests that can be repeated.
+   */
+  public void replyOrRepeat(R response, Runnable handler) {
+    ByteBuffer header = encode(response);
+    if (responder.reserve(header.remaining(), false, guarded(handler))) {
+      responder.reply(header, Payload.empty());
+    }
+  }
+
+  /** Continues the handler once its response has memory; see {@link Responder#reserve}. */
+  public void continueWithMemory(int bytes, boolean isMapped, Runnable work) {
+    if (responder.reserve(bytes, isMapped, guarded(work))) {
+      work.run();
+    }
+  }
+
   /** Responds when the future completes, with its value or its failure. */
   public void replyLater(CompletableFuture<R> response) {
     forward(response.thenApply(this::encode));
@@ -62,7 +80,11 @@ public record Call<R>(Rpc<?, R> rpc, Request request, Responder responder) {
    * the handler leaves to become EAGAIN.
    */
   public void continueOn(Executor pool, Runnable work) {
-    pool.execute(() -> ErrorResponses.guard(rpc.kind(), responder, work));
+    pool.execute(guarded(work));
+  }
+
+  private Runnable guarded(Runnable work) {
+    return () -> ErrorResponses.guard(rpc.kind(), responder, work);
   }
 
   private ByteBuffer encode(R response) {

@@ -29,7 +29,7 @@ public final class AdminSocket implements AutoCloseable {
   /** Of a path, by the kernel's {@code sockaddr_un}. */
   public static final int PATH_BYTES_MAX = 107;
 
-  private static final long HELD_BYTES_MAX = 1L << 20;
+  private static final long HELD_BYTES_MAX = 16L << 20;
   private static final long STOP_MILLIS_MAX = 1_000;
 
   private final Path path;
@@ -57,7 +57,7 @@ public final class AdminSocket implements AutoCloseable {
   public static AdminSocket bind(
       Path path, Identity identity, Map<MessageKind, RequestHandler> handlers) {
     Reception reception = Reception.of(identity, handlers);
-    SharedBudget budget = new SharedBudget(HELD_BYTES_MAX);
+    Budgets budgets = Budgets.of(HELD_BYTES_MAX);
     RejectedFrames rejected = new RejectedFrames();
     EventLoopGroup loop =
         new MultiThreadIoEventLoopGroup(
@@ -72,11 +72,12 @@ public final class AdminSocket implements AutoCloseable {
                   new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
+                      FrameDecoder decoder = new FrameDecoder(rejected);
                       channel
                           .pipeline()
                           .addLast(
-                              new FrameDecoder(rejected),
-                              new ServerConnection(reception, budget, null));
+                              decoder,
+                              new ServerConnection(reception, budgets, decoder, null, null));
                     }
                   })
               .bind(UnixDomainSocketAddress.of(path))

@@ -24,14 +24,24 @@ final class ChannelResponder implements Responder {
   private final long requestId;
   private final Runnable onWritten;
   private final AtomicBoolean answered = new AtomicBoolean();
+  private final SharedBudget budget;
+  private final SharedBudget.Account account;
+  private volatile @Nullable ResponseClaim claim;
 
   /**
    * @param onWritten runs once, when the reply is with the operating system or will never be
    */
-  ChannelResponder(Channel channel, int kind, long requestId, Runnable onWritten) {
+  ChannelResponder(
+      Channel channel,
+      Frame request,
+      SharedBudget budget,
+      SharedBudget.Account account,
+      Runnable onWritten) {
     this.channel = channel;
-    this.kind = kind;
-    this.requestId = requestId;
+    this.kind = request.kind();
+    this.requestId = request.requestId();
+    this.budget = budget;
+    this.account = account;
     this.onWritten = onWritten;
   }
 
@@ -65,6 +75,29 @@ final class ChannelResponder implements Responder {
       loop.execute(task);
     } else {
       task.run();
+    }
+  }
+
+  @Override
+  public boolean reserve(int bytes, boolean isMapped, Runnable retry) {
+    ResponseClaim earlier = claim;
+    if (bytes < ResponseClaim.BYTES_MIN || (earlier != null && !earlier.isExpired())) {
+      return true;
+    }
+    ResponseClaim wanted = new ResponseClaim(budget, account, bytes, isMapped, () -> resume(retry));
+    claim = wanted;
+    if (wanted.acquire()) {
+      return true;
+    }
+    reportProgressWhile(wanted::pollWaiting);
+    return false;
+  }
+
+  private void resume(Runnable retry) {
+    try {
+      channel.eventLoop().execute(retry);
+    } catch (RejectedExecutionException e) {
+      LOG.debug("the event loop has ended, and the connection with it", e);
     }
   }
 
@@ -105,7 +138,22 @@ final class ChannelResponder implements Responder {
       payload.close();
       throw new IllegalStateException("request " + requestId + " answered twice, now " + type);
     }
+    Runnable release = charge(FrameEncoder.bytes(header, payload));
     FrameEncoder.write(channel, type, kind, requestId, header, payload)
-        .addListener(written -> onWritten.run());
+        .addListener(
+            written -> {
+              release.run();
+              onWritten.run();
+            });
+  }
+
+  private Runnable charge(int bytes) {
+    ResponseClaim reserved = claim;
+    if (reserved != null) {
+      return reserved.complete(bytes);
+    }
+    return bytes < ResponseClaim.BYTES_MIN
+        ? () -> {}
+        : new ResponseClaim(budget, account, bytes, false, () -> {}).complete(bytes);
   }
 }

@@ -23,6 +23,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The client's end of the connection to one address on one lane, over its ups and downs. {@link
@@ -57,6 +59,8 @@ final class ClientConnection implements Greeter.Listener {
   private static final long BACKOFF_MILLIS_MAX = 500;
   private static final int BACKOFF_DOUBLINGS_MAX = 4;
 
+  private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
+
   private final HostPort to;
   private final Lane lane;
   private final EventLoop loop;
@@ -72,7 +76,7 @@ final class ClientConnection implements Greeter.Listener {
   /** Requests until their response, one-way messages until the socket has taken them. */
   private final Map<Long, PendingCall> sent = new HashMap<>();
 
-  private @Nullable Channel channel;
+  private volatile @Nullable Channel channel;
   private @Nullable FsException lastFailure;
   private @Nullable Future<?> limitRestored;
   private boolean connecting;
@@ -93,6 +97,34 @@ final class ClientConnection implements Greeter.Listener {
   /** See {@link Backlog#isPresent}. Thread-safe. */
   boolean hasBacklog() {
     return backlog.isPresent();
+  }
+
+  /** Thread-safe. */
+  boolean isReady() {
+    return channel != null;
+  }
+
+  /** The calls in flight. Thread-safe. */
+  int calls() {
+    return callsInFlight.get();
+  }
+
+  /** Connects without a call, unless an attempt has just failed. Thread-safe. */
+  void open() {
+    try {
+      loop.execute(
+          () -> {
+            if (!closed
+                && !connecting
+                && channel == null
+                && (lastFailure == null || System.nanoTime() - retryAtNanos >= 0)) {
+              connecting = true;
+              connector.open(this);
+            }
+          });
+    } catch (RejectedExecutionException e) {
+      LOG.debug("the client is closed; not connecting to {}", this, e);
+    }
   }
 
   /** See {@link RpcClient#resetBackoff}. Thread-safe. */
@@ -124,6 +156,10 @@ final class ClientConnection implements Greeter.Listener {
     }
     if (!deadline.isPositive()) {
       return new FsException(Errno.ETIMEDOUT, call.kind() + " to " + to + ": no time left");
+    }
+    if (message.flow().isForwarded()) {
+      return null; // bounded by the budget that admitted it; a refusal would cost the block a
+                   // replica
     }
     if (callsInFlight.get() >= CALLS_MAX) {
       return new FsException(Errno.EAGAIN, CALLS_MAX + " calls in flight to " + this);

@@ -193,6 +193,7 @@ final class Connector {
         .pipeline()
         .addLast(
             other.tls().handler(channel.alloc()),
+            new PacedWriter(),
             new FlushConsolidationHandler(SocketOptions.FLUSHES_JOINED_MAX, true),
             new ServerKeyCheck(to, other.isServer()),
             new FrameDecoder(rejected, (context, head) -> {}),

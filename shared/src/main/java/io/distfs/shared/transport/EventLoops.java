@@ -17,8 +17,8 @@ import java.util.concurrent.TimeUnit;
 
 /** A few event loop threads, on epoll where its native library loads, else on NIO. Thread-safe. */
 final class EventLoops implements AutoCloseable {
-  /** Loops only move frames: two saturate a 10 Gbit/s link. */
-  static final int THREADS = 2;
+  /** Up to so many loops serve all lanes. With more, block data has loops of its own. */
+  static final int SHARED_THREADS_MAX = 2;
 
   private static final long STOP_QUIET_MILLIS = 0;
   private static final long STOP_MILLIS_MAX = 2_000;

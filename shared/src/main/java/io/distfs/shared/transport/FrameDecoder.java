@@ -5,6 +5,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelConfig;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelPipeline;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
@@ -45,6 +46,11 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
   private byte[] header = NOTHING;
   private int headerFilled;
   private @Nullable ByteBuf payload;
+  private Admission admission = _ -> true;
+
+  /** What has arrived behind the fixed part of a postponed frame; null without such a frame. */
+  private @Nullable ByteBuf postponed;
+
   private boolean refused;
   private long delivered;
   private @Nullable Future<?> watch;
@@ -66,6 +72,13 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     }
   }
 
+  /** Lets a server postpone a frame of which only the fixed part has been read. */
+  @FunctionalInterface
+  interface Admission {
+    /** If false, it stops reading from the socket, and calls {@link FrameDecoder#resume} later. */
+    boolean begin(FrameHeader head);
+  }
+
   /** For a connection within this machine. */
   FrameDecoder(RejectedFrames rejected) {
     this.rejected = rejected;
@@ -82,13 +95,35 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
   public void handlerAdded(ChannelHandlerContext context) {
     ChannelConfig config = context.channel().config();
     config.setRecvByteBufAllocator(
-        gate != null
-            ? SocketOptions.tlsReceiveBuffers()
-            : new InPlaceReceive(config.getRecvByteBufAllocator(), this::longRest));
+        new InPlaceReceive(config.getRecvByteBufAllocator(), this::bufferForLongRest));
+  }
+
+  void admitBy(Admission chosen) {
+    admission = chosen;
+  }
+
+  boolean isPostponed() {
+    return postponed != null;
+  }
+
+  /** Continues with the postponed frame, unless the connection has ended. */
+  void resume(ChannelPipeline pipeline) {
+    ByteBuf arrived = postponed;
+    if (arrived == null) {
+      return;
+    }
+    postponed = null;
+    incomplete = NONE;
+    ChannelHandlerContext context = pipeline.context(this);
+    try {
+      channelRead(context, arrived);
+    } catch (RuntimeException | Error e) { // as the pipeline does for a read from the socket
+      context.fireExceptionCaught(e);
+    }
   }
 
   @Override
-  public void channelActive(ChannelHandlerContext context) {
+  public void channelRegistered(ChannelHandlerContext context) {
     watch =
         context
             .executor()
@@ -97,7 +132,15 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
                 FrameLayout.FRAME_SECONDS_MAX,
                 FrameLayout.FRAME_SECONDS_MAX,
                 TimeUnit.SECONDS);
-    context.fireChannelActive();
+    context.fireChannelRegistered();
+  }
+
+  @Override
+  public void channelUnregistered(ChannelHandlerContext context) {
+    if (watch != null) {
+      watch.cancel(false);
+    }
+    context.fireChannelUnregistered();
   }
 
   /** A frame that is not read on because this side is busy has time. */
@@ -126,9 +169,19 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     }
   }
 
-  private @Nullable ByteBuf longRest() {
-    ByteBuf gathered = payload;
-    return gathered != null && gathered.writableBytes() >= IN_PLACE_BYTES_MIN ? gathered : null;
+  private @Nullable ByteBuf bufferForLongRest() {
+    FrameHeader partial = frame;
+    int rest =
+        partial == null || isPostponed()
+            ? 0
+            : partial.headerBytes() + partial.payloadBytes() - receivedBytes();
+    if (rest < IN_PLACE_BYTES_MIN) {
+      return null;
+    }
+    if (gate != null) {
+      return SocketOptions.tlsReceiveBuffer(rest);
+    }
+    return payload == null ? null : payload.retain();
   }
 
   @SuppressWarnings("ReferenceEquality") // the very buffer; equals compares the bytes
@@ -146,15 +199,23 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
           deliver(context, current);
         }
       } else {
-        while (in.isReadable() && !refused) {
-          advance(context, in);
-        }
+        decode(context, in);
       }
       reportProgress(context);
     } catch (FrameRejectedException e) {
       refuse(context, e);
     } finally {
       in.release();
+    }
+  }
+
+  private void decode(ChannelHandlerContext context, ByteBuf in) throws FrameRejectedException {
+    // Once even without bytes: a resumed frame may be empty.
+    for (boolean more = true; more && !refused && !isPostponed(); more = in.isReadable()) {
+      advance(context, in);
+    }
+    if (postponed != null) {
+      postponed.writeBytes(in);
     }
   }
 
@@ -174,6 +235,10 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
       frame = current;
       header = NOTHING;
       headerFilled = 0;
+      if (!admission.begin(current)) {
+        postponed = context.alloc().ioBuffer(in.readableBytes());
+        return;
+      }
     }
     if (readHeader(in, current) && readPayload(in, current)) {
       deliver(context, current);
@@ -275,9 +340,6 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
-    if (watch != null) {
-      watch.cancel(false);
-    }
     if (!refused && (frame != null || fixed.position() > 0)) {
       refused = true;
       rejected.add(RejectReason.TRUNCATED);
@@ -287,6 +349,10 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
   }
 
   private void dropPartial() {
+    if (postponed != null) {
+      postponed.release();
+      postponed = null;
+    }
     ByteBuf partial = payload;
     payload = null;
     frame = null;

@@ -16,7 +16,7 @@ final class InPlaceReceive implements RecvByteBufAllocator {
   private final Supplier<@Nullable ByteBuf> gathered;
 
   /**
-   * Asks before each read for the buffer to read into, which stays the supplier's; null for none.
+   * Asks before each read for the buffer to read into, and takes over its reference; null for none.
    */
   InPlaceReceive(RecvByteBufAllocator other, Supplier<@Nullable ByteBuf> gathered) {
     this.other = other;
@@ -41,7 +41,7 @@ final class InPlaceReceive implements RecvByteBufAllocator {
     @Override
     public ByteBuf allocate(ByteBufAllocator allocator) {
       ByteBuf target = gathered.get();
-      return target == null ? delegate.allocate(allocator) : target.retain();
+      return target == null ? delegate.allocate(allocator) : target;
     }
 
     @Override

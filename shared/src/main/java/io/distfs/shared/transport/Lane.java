@@ -1,5 +1,7 @@
 package io.distfs.shared.transport;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Which of the connections to a server a message takes, so that bulk data never delays metadata.
  * Messages of one lane to one server keep their order as long as the connection lives.
@@ -11,7 +13,7 @@ package io.distfs.shared.transport;
 public enum Lane {
   /** Metadata, sessions, reports. */
   CONTROL,
-  /** Block pieces and reads. */
+  /** Block pieces and reads. May have several connections: only a {@link Flow} keeps its order. */
   BULK,
   /** The Raft engine's messages. */
   RAFT,
@@ -26,6 +28,25 @@ public enum Lane {
       case CONTROL, BULK, RAFT -> this;
       case CONTROL_EXPRESS -> CONTROL;
       case RAFT_EXPRESS -> RAFT;
+    };
+  }
+
+  /**
+   * Whether a connection that begins with this kind is one of {@link #BULK}; HELLO does not say.
+   */
+  static boolean isBulk(@Nullable MessageKind first) {
+    return switch (first) {
+      case BLOCK_PIECE,
+          BLOCK_BATCH,
+          BLOCK_READ,
+          BLOCK_READV,
+          BLOCK_LOCATE,
+          BLOCK_ABANDON,
+          BLOCK_SALVAGE,
+          SHARD_WRITE,
+          PRESENT_KEY ->
+          true;
+      case null, default -> false;
     };
   }
 }

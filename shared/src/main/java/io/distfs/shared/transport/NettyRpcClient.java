@@ -5,6 +5,8 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.key.KeyId;
+import io.distfs.shared.sizing.Hardware;
+import io.distfs.shared.sizing.Sizes;
 import io.netty.channel.Channel;
 import java.time.Duration;
 import java.util.Map;
@@ -18,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends requests over one connection per (address, lane), made when first needed and again after it
- * broke. Thread-safe.
+ * broke; block data over {@link BulkConnections}. Thread-safe.
  *
  * <p>A call beyond {@link ClientConnection#CALLS_MAX} in flight or {@link
  * ClientConnection#OUTBOUND_BYTES_MAX} not yet written on its connection ends with EAGAIN at once,
@@ -39,6 +41,12 @@ public final class NettyRpcClient implements PeerRpc {
   private volatile @Nullable RpcMetrics metrics;
   private final EventLoops loops;
 
+  /** The same as {@link #loops} on a small machine. */
+  private final EventLoops bulkLoops;
+
+  private final int bulkConnectionsMax;
+  private final Map<Target, BulkConnections> bulk = new ConcurrentHashMap<>();
+
   /**
    * The Raft lane has a loop of its own: an entry goes to all followers at once, which one thread
    * woken once does cheapest, and its callers do more on the loop than others.
@@ -50,10 +58,14 @@ public final class NettyRpcClient implements PeerRpc {
   private final LinkMonitor link = new LinkMonitor();
   private final AtomicBoolean closed = new AtomicBoolean();
 
-  private record Target(HostPort to, Lane lane) {}
+  private record Target(HostPort to, Lane lane, int hopsLeft, int index) {
+    Target(HostPort to, Lane lane) {
+      this(to, lane, 0, 0);
+    }
+  }
 
   /**
-   * A client with two event loops, and one for the Raft lane if that is used.
+   * A client with the event loops for this machine.
    *
    * @param trust whose servers it talks to; others' are EHOSTDOWN, with whose they are
    */
@@ -115,13 +127,28 @@ public final class NettyRpcClient implements PeerRpc {
       @Nullable String from,
       TlsPolicy policy,
       Supplier<ClientTls> tls) {
+    this(identity, trust, from, policy, tls, Hardware.sizes());
+  }
+
+  NettyRpcClient(
+      Identity identity,
+      ServerTrust trust,
+      @Nullable String from,
+      TlsPolicy policy,
+      Supplier<ClientTls> tls,
+      Sizes sizes) {
     this.identity = identity;
     this.trust = trust;
     this.from = from;
     this.policy = policy;
     this.remote = new RemoteAccess(tls, policy);
     this.cluster = new AtomicReference<>(identity.cluster());
-    this.loops = new EventLoops("distfs-client-net", EventLoops.THREADS);
+    this.loops = new EventLoops("distfs-client-net", EventLoops.SHARED_THREADS_MAX);
+    this.bulkConnectionsMax = sizes.bulkConnectionsMax();
+    this.bulkLoops =
+        sizes.clientEventLoops() <= EventLoops.SHARED_THREADS_MAX
+            ? loops
+            : new EventLoops("distfs-client-bulk", sizes.clientEventLoops());
     this.raftLoop = new EventLoops("distfs-raft-net", 1);
   }
 
@@ -153,9 +180,20 @@ public final class NettyRpcClient implements PeerRpc {
       call.refuse(new FsException(Errno.EHOSTDOWN, "the client is closed"));
       return;
     }
-    connections
-        .computeIfAbsent(route(to, lane), target -> connection(target.to(), target.lane()))
-        .submit(call, deadline);
+    ClientConnection chosen =
+        lane == Lane.BULK
+            ? bulk(to, call.message().flow().hopsLeft()).choose(call)
+            : connection(route(to, lane));
+    chosen.submit(call, deadline);
+  }
+
+  private BulkConnections bulk(HostPort to, int hopsLeft) {
+    return bulk.computeIfAbsent(
+        new Target(to, Lane.BULK, hopsLeft, 0),
+        _ ->
+            new BulkConnections(
+                bulkConnectionsMax,
+                index -> connection(new Target(to, Lane.BULK, hopsLeft, index))));
   }
 
   private Target route(HostPort to, Lane lane) {
@@ -174,8 +212,17 @@ public final class NettyRpcClient implements PeerRpc {
     connections.values().forEach(ClientConnection::resetBackoff);
   }
 
-  private ClientConnection connection(HostPort to, Lane lane) {
-    EventLoops its = lane.base() == Lane.RAFT ? raftLoop : loops;
+  private ClientConnection connection(Target target) {
+    return connections.computeIfAbsent(target, _ -> newConnection(target.to(), target.lane()));
+  }
+
+  private ClientConnection newConnection(HostPort to, Lane lane) {
+    EventLoops its =
+        switch (lane) {
+          case CONTROL, CONTROL_EXPRESS -> loops;
+          case BULK -> bulkLoops;
+          case RAFT, RAFT_EXPRESS -> raftLoop;
+        };
     return new ClientConnection(to, lane, shared(its, new Meeting(null), remote::get), link);
   }
 
@@ -284,6 +331,7 @@ public final class NettyRpcClient implements PeerRpc {
     }
     connections.values().forEach(ClientConnection::close);
     loops.close();
+    bulkLoops.close();
     raftLoop.close();
   }
 }

@@ -62,21 +62,26 @@ final class RemotePeer extends ChannelInboundHandlerAdapter implements FrameDeco
   }
 
   @Override
-  public void channelActive(ChannelHandlerContext context) {
+  public void channelRegistered(ChannelHandlerContext context) {
     looks =
         context
             .executor()
             .scheduleWithFixedDelay(
                 () -> look(context), LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
-    context.fireChannelActive();
+    context.fireChannelRegistered();
+  }
+
+  @Override
+  public void channelUnregistered(ChannelHandlerContext context) {
+    if (looks != null) {
+      var _ = looks.cancel(false);
+    }
+    context.fireChannelUnregistered();
   }
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
     isClosed = true;
-    if (looks != null) {
-      var _ = looks.cancel(false);
-    }
     if (key != null && holder != null && holder.readOnly()) {
       readOnlyConnections.release(key);
     }

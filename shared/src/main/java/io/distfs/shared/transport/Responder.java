@@ -34,6 +34,19 @@ public interface Responder {
    */
   default void reportProgressWhile(BooleanSupplier advancing) {}
 
+  /**
+   * Reserves network memory for a response that may be large. The caller does not time out while it
+   * waits for that. A response without a reservation is sent regardless.
+   *
+   * @param isMapped whether the bytes are sent from a mapped file, and so take less memory
+   * @param retry runs on an event loop once the memory is reserved, if this returns false. Until
+   *     then the handler neither responds nor keeps the response's data. It may call this again
+   * @return whether the handler can continue at once
+   */
+  default boolean reserve(int bytes, boolean isMapped, Runnable retry) {
+    return true;
+  }
+
   /** Runs a task after so many nanoseconds, on the request's event loop; at once where none is. */
   default void afterWhile(long nanos, Runnable task) {
     task.run();

@@ -100,7 +100,12 @@ public interface RpcClient extends AutoCloseable {
   void close();
 
   /** Header and bulk bytes of a message to send. */
-  record Outgoing(ByteBuffer header, Payload payload) {
+  record Outgoing(ByteBuffer header, Payload payload, Flow flow) {
+    /** A message outside any flow. */
+    public Outgoing(ByteBuffer header, Payload payload) {
+      this(header, payload, Flow.NONE);
+    }
+
     /** A message without bulk bytes. */
     public static Outgoing of(ByteBuffer header) {
       return new Outgoing(header, Payload.empty());

@@ -44,6 +44,17 @@ public final class RpcMetrics {
   /** Exports the connections of a listener. */
   public void watch(TransportServer server) {
     metrics.gauge("connections", "Open incoming connections.", server::connections);
+    Map<String, SharedBudget> budgets = server.budgets().byName();
+    metrics.gauges(
+        "network_budget_used_bytes",
+        "Network memory granted to frames.",
+        List.of("budget"),
+        out -> budgets.forEach((name, budget) -> out.add((double) budget.usedBytes(), name)));
+    metrics.gauges(
+        "network_budget_waiting",
+        "Frames that wait for network memory.",
+        List.of("budget"),
+        out -> budgets.forEach((name, budget) -> out.add(budget.waitingClaims(), name)));
     watch(server.rejectedFrames());
   }
 
@@ -131,6 +142,11 @@ public final class RpcMetrics {
     @Override
     public void reportProgressWhile(BooleanSupplier advancing) {
       inner.reportProgressWhile(advancing);
+    }
+
+    @Override
+    public boolean reserve(int bytes, boolean isMapped, Runnable retry) {
+      return inner.reserve(bytes, isMapped, retry);
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.EventLoopGroup;
 import java.nio.ByteBuffer;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -23,7 +24,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Back-pressure: nothing more is read while {@link #UNANSWERED_MAX} requests wait for their
  * reply, {@link #HELD_BYTES_MAX} bytes of received payloads are not released, or the peer does not
- * take its replies; nor from a client that has some held while all clients together have too many.
+ * take its replies; nor while the next payload waits for its {@link Budgets budget}.
  */
 final class ServerConnection extends ChannelInboundHandlerAdapter {
   static final int UNANSWERED_MAX = 4096;
@@ -35,20 +36,93 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
   private final Reception reception;
   private final AtomicInteger unanswered = new AtomicInteger();
   private final AtomicLong heldBytes = new AtomicLong();
-  private final SharedBudget clients;
+  private final Budgets budgets;
+  private final SharedBudget.Account responses = new SharedBudget.Account();
+  private final SharedBudget.Account uploads = new SharedBudget.Account();
+  private final FrameDecoder decoder;
+  private final @Nullable EventLoopGroup bulkLoops;
   private final @Nullable RemotePeer remote;
   private @Nullable Hello peer;
-  private @Nullable Runnable again;
+  private @Nullable UploadClaim arriving;
+  private boolean hasRequested;
   private @Nullable ScheduledFuture<?> waitForHello;
 
   /**
-   * @param clients what all clients together may have held
+   * @param decoder precedes this handler in the pipeline
+   * @param bulkLoops where the connection moves if it carries block data; null to stay
    * @param remote who the peer is by its key; null if it is on this machine
    */
-  ServerConnection(Reception reception, SharedBudget clients, @Nullable RemotePeer remote) {
+  ServerConnection(
+      Reception reception,
+      Budgets budgets,
+      FrameDecoder decoder,
+      @Nullable EventLoopGroup bulkLoops,
+      @Nullable RemotePeer remote) {
     this.reception = reception;
-    this.clients = clients;
+    this.budgets = budgets;
+    this.decoder = decoder;
+    this.bulkLoops = bulkLoops;
     this.remote = remote;
+  }
+
+  @Override
+  public void handlerAdded(ChannelHandlerContext context) {
+    decoder.admitBy(head -> begin(context.channel(), head));
+  }
+
+  private boolean begin(Channel channel, FrameHeader head) {
+    if (peer == null) {
+      return true;
+    }
+    boolean isFirst = !hasRequested;
+    hasRequested = true;
+    if (isFirst && bulkLoops != null && Lane.isBulk(MessageKind.of(head.kind()))) {
+      moveTo(bulkLoops, channel, head);
+    } else if (claimPayload(channel, head)) {
+      return true;
+    }
+    channel.config().setAutoRead(false);
+    return false;
+  }
+
+  /** Safe only before the first request, while no other thread has a response to write. */
+  private void moveTo(EventLoopGroup loops, Channel channel, FrameHeader first) {
+    ChannelFutureListener moved =
+        registered -> {
+          if (registered.isSuccess() && decoder.isPostponed() && claimPayload(channel, first)) {
+            resume(channel);
+          }
+        };
+    channel
+        .deregister()
+        .addListener(
+            _ -> {
+              if (channel.isOpen()) {
+                loops.register(channel).addListener(moved);
+              }
+            });
+  }
+
+  private boolean claimPayload(Channel channel, FrameHeader head) {
+    if (head.payloadBytes() == 0 || head.kind() == MessageKind.RAFT.number()) {
+      return true;
+    }
+    SharedBudget budget = isClient() ? budgets.uploads() : budgets.forwarded();
+    arriving = new UploadClaim(channel, budget, uploads, head, () -> resume(channel));
+    return arriving.acquire();
+  }
+
+  private void resume(Channel channel) {
+    decoder.resume(channel.pipeline());
+    pace(channel);
+  }
+
+  @Override
+  public void channelReadComplete(ChannelHandlerContext context) {
+    if (arriving != null && !decoder.isPostponed()) {
+      arriving.advance();
+    }
+    context.fireChannelReadComplete();
   }
 
   @Override
@@ -101,6 +175,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         remote.says(hello.identity());
       }
       peer = hello;
+      stopWaitingForHello();
       Hello answer = Hello.of(here, reception.introducer().introduction(hello.identity()));
       var _ = send(context.channel(), FrameType.REPLY_OK, frame, answer.encode());
     } catch (FrameRejectedException e) {
@@ -108,7 +183,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
       ByteBuffer error = FailureCodec.encodeError(Errno.EPROTO, e.reasonAndValues());
       send(context.channel(), FrameType.REPLY_ERROR, frame, error)
           .addListener(ChannelFutureListener.CLOSE);
-      context.pipeline().get(FrameDecoder.class).stop(context.channel(), e);
+      decoder.stop(context.channel(), e);
     }
   }
 
@@ -160,8 +235,9 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
     pace(channel);
     return new ChannelResponder(
         channel,
-        frame.kind(),
-        frame.requestId(),
+        frame,
+        budgets.responses(),
+        responses,
         () -> {
           unanswered.decrementAndGet();
           paceSoon(channel);
@@ -172,17 +248,13 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
   private Payload held(Channel channel, Payload payload) {
     if (payload instanceof NettyPayload received) {
       int bytes = received.bytes();
-      boolean client = isClient();
+      Runnable release = arriving == null ? () -> {} : arriving.complete(bytes);
+      arriving = null;
       heldBytes.addAndGet(bytes);
-      if (client) {
-        clients.take(bytes);
-      }
       received.onRelease(
           () -> {
             heldBytes.addAndGet(-bytes);
-            if (client) {
-              clients.release(bytes);
-            }
+            release.run();
             paceSoon(channel);
           });
       pace(channel);
@@ -216,7 +288,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         unanswered.get() < (remote != null && remote.isStranger() ? 1 : UNANSWERED_MAX)
             && heldBytes.get() < HELD_BYTES_MAX
             && channel.isWritable()
-            && (heldBytes.get() == 0 || !isClient() || clients.hasRoom(again(channel)));
+            && !decoder.isPostponed();
     if (channel.config().isAutoRead() != read) {
       channel.config().setAutoRead(read);
       if (!read) {
@@ -233,28 +305,22 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
     return from != null && from.identity().role() == Identity.Role.CLIENT;
   }
 
-  private Runnable again(Channel channel) {
-    Runnable known = again;
-    if (known == null) {
-      known = () -> paceSoon(channel);
-      again = known;
+  private void stopWaitingForHello() {
+    if (waitForHello != null) {
+      var _ = waitForHello.cancel(false);
     }
-    return known;
   }
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
-    if (waitForHello != null) {
-      var _ = waitForHello.cancel(false); // or it would keep what the connection held
-    }
-    if (again != null) {
-      clients.forget(again);
+    stopWaitingForHello(); // or it would keep what the connection held
+    if (arriving != null) {
+      arriving.abandon();
     }
     context.fireChannelInactive();
   }
 
-  private static void refuse(ChannelHandlerContext context, RejectReason reason, String values) {
-    FrameDecoder decoder = context.pipeline().get(FrameDecoder.class);
+  private void refuse(ChannelHandlerContext context, RejectReason reason, String values) {
     decoder.refuse(context, new FrameRejectedException(reason, values));
   }
 

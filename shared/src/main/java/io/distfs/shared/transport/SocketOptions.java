@@ -1,11 +1,12 @@
 package io.distfs.shared.transport;
 
+import io.distfs.shared.sizing.Hardware;
+import io.distfs.shared.sizing.Sizes;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.EpollChannelOption;
 import java.util.List;
@@ -36,6 +37,7 @@ final class SocketOptions {
   private static final int UNWRITABLE_ABOVE_BYTES = 16 << 20;
   private static final int WRITABLE_BELOW_BYTES = 8 << 20;
 
+  private static final int ARENA_BYTES_MIN = 96 << 20;
   private static final int PAYLOAD_ALIGNMENT_BYTES = 4096;
 
   /**
@@ -91,11 +93,17 @@ final class SocketOptions {
         .sum();
   }
 
+  /** One per event loop, as far as the memory allows for their partly used chunks. */
+  private static int arenas() {
+    Sizes sizes = Hardware.sizes();
+    return Math.clamp(sizes.networkBytes() / ARENA_BYTES_MIN, 1, sizes.serverEventLoops());
+  }
+
   private static PooledByteBufAllocator buffers(int alignmentBytes) {
     return new PooledByteBufAllocator(
         true,
         0,
-        EventLoops.THREADS,
+        arenas(),
         PooledByteBufAllocator.defaultPageSize(),
         PooledByteBufAllocator.defaultMaxOrder(),
         PooledByteBufAllocator.defaultSmallCacheSize(),
@@ -104,9 +112,12 @@ final class SocketOptions {
         alignmentBytes);
   }
 
-  static RecvByteBufAllocator tlsReceiveBuffers() {
-    return new AdaptiveRecvByteBufAllocator(
-        RECEIVE_BYTES_MIN, RECEIVE_BYTES_FIRST, TLS_RECEIVE_BYTES_MAX);
+  /**
+   * A buffer to read the rest of a frame through TLS. It takes little of the next frame, which may
+   * have to wait for memory.
+   */
+  static ByteBuf tlsReceiveBuffer(int restBytes) {
+    return BUFFERS.ioBuffer(Math.min(TLS_RECEIVE_BYTES_MAX, restBytes + RECEIVE_BYTES_MAX));
   }
 
   /**

@@ -21,8 +21,8 @@ record TlsPolicy(
     Supplier<SslProvider> engine,
     long strangerMillis,
     int readOnlyConnectionsMax) {
-  /** Four for each session that a read-only key may have. */
-  private static final int READ_ONLY_CONNECTIONS_MAX = 1024;
+  /** Twelve for each session that a read-only key may have, eight of them for block data. */
+  private static final int READ_ONLY_CONNECTIONS_MAX = 3072;
 
   /** BoringSSL takes half of the processor time that the JDK's engine does. */
   static final TlsPolicy PRODUCT =

@@ -6,6 +6,7 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.error.Reasons;
 import io.distfs.shared.key.KeyDirectory;
 import io.distfs.shared.key.KeyQuota;
+import io.distfs.shared.sizing.Hardware;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -36,14 +37,12 @@ public final class TransportServer implements Listener {
 
   private static final int BACKLOG = 1024;
 
-  /**
-   * What all clients together may have a server hold of their payloads. Each other server may have
-   * as much of what it forwards: with two of them all stays within the launcher's 256 MiB.
-   */
-  private static final long CLIENT_BYTES_MAX = 64L << 20;
-
   private final EventLoops loops;
-  private final SharedBudget clients = new SharedBudget(CLIENT_BYTES_MAX);
+
+  /** Encrypting block data must not delay heartbeats and metadata. Null on a small machine. */
+  private final @Nullable EventLoops bulkLoops;
+
+  private final Budgets budgets;
   private final RejectedFrames rejected = new RejectedFrames();
   private final AtomicInteger connections = new AtomicInteger();
 
@@ -68,7 +67,7 @@ public final class TransportServer implements Listener {
    *
    * @param beyondLoopback allows addresses that other machines reach though there is no key; peers
    *     are not authenticated
-   * @param threads event loops, 1..64
+   * @param threads event loops for block data, 1..64; above 2, other connections get further ones
    * @param otherUsers of this machine; those of others are let in by whoever listens beyond
    *     loopback
    * @param tls lets in other machines by their keys; null for none
@@ -92,25 +91,26 @@ public final class TransportServer implements Listener {
       this(listen, beyondLoopback, threads, otherUsers, null);
     }
 
-    /** Loopback only, for root and the server's own account, two event loops. */
+    /** Loopback only, for root and the server's own account. */
     public static Settings of(HostPort listen) {
       return of(listen, OtherUsers.REFUSED);
     }
 
-    /** Loopback only, two event loops. */
+    /** Loopback only. */
     public static Settings of(HostPort listen, OtherUsers otherUsers) {
       return of(listen, otherUsers, null);
     }
 
-    /** Two event loops; loopback only where there is no key. */
+    /** With the event loops for this machine; loopback only where there is no key. */
     public static Settings of(HostPort listen, OtherUsers otherUsers, @Nullable ServerTls tls) {
-      return new Settings(listen, false, EventLoops.THREADS, otherUsers, tls);
+      return new Settings(listen, false, Hardware.sizes().serverEventLoops(), otherUsers, tls);
     }
   }
 
   private volatile Reception reception;
 
-  private TransportServer(Settings settings, Reception reception, TlsPolicy policy) {
+  TransportServer(Settings settings, Reception reception, TlsPolicy policy, Budgets budgets) {
+    this.budgets = budgets;
     this.reception = reception;
     this.address = settings.listen();
     this.policy = policy;
@@ -126,7 +126,10 @@ public final class TransportServer implements Listener {
                 tls.known(),
                 new Strangers(tls.servers()),
                 new KeyQuota(policy.readOnlyConnectionsMax(), CONNECTIONS_MAX / 4 * 3));
-    this.loops = new EventLoops("distfs-server-net", settings.threads());
+    int threads = settings.threads();
+    boolean isShared = threads <= EventLoops.SHARED_THREADS_MAX;
+    this.loops = new EventLoops("distfs-server-net", isShared ? threads : Math.max(2, threads / 4));
+    this.bulkLoops = isShared ? null : new EventLoops("distfs-server-bulk", threads);
     listen(host);
     if (tls != null && !host.isLoopbackAddress() && !host.isAnyLocalAddress()) {
       listen(InetAddress.getLoopbackAddress());
@@ -152,7 +155,7 @@ public final class TransportServer implements Listener {
   }
 
   static TransportServer bind(Settings settings, Reception reception, TlsPolicy policy) {
-    return new TransportServer(settings, reception, policy);
+    return new TransportServer(settings, reception, policy, Budgets.ofThisProcess());
   }
 
   @Override
@@ -179,7 +182,7 @@ public final class TransportServer implements Listener {
             .bind(host, address.port())
             .awaitUninterruptibly();
     if (!bound.isSuccess()) {
-      loops.close(); // with what listens already
+      closeLoops(); // with what listens already
       HostPort wanted =
           listeners.isEmpty() ? address : new HostPort(host.getHostAddress(), address.port());
       throw new FsException(
@@ -212,15 +215,19 @@ public final class TransportServer implements Listener {
       acceptRemote(channel, remote, from.getAddress());
       return;
     }
+    FrameDecoder decoder = new FrameDecoder(rejected);
     channel
         .pipeline()
-        .addLast(
-            new FlushConsolidationHandler(SocketOptions.FLUSHES_JOINED_MAX, true),
-            new FrameDecoder(rejected));
+        .addLast(new FlushConsolidationHandler(SocketOptions.FLUSHES_JOINED_MAX, true), decoder);
     if (checksOwners) {
       channel.pipeline().addLast(new OwnerCheck());
     }
-    channel.pipeline().addLast(new ServerConnection(reception, clients, null));
+    channel.pipeline().addLast(connection(decoder, null));
+  }
+
+  private ServerConnection connection(FrameDecoder decoder, @Nullable RemotePeer peer) {
+    return new ServerConnection(
+        reception, budgets, decoder, bulkLoops == null ? null : bulkLoops.group(), peer);
   }
 
   private void acceptRemote(Channel channel, Remote all, InetAddress from) {
@@ -231,14 +238,16 @@ public final class TransportServer implements Listener {
     }
     channel.closeFuture().addListener(closed -> place.leave());
     RemotePeer peer = new RemotePeer(all.known(), place, all.readOnly(), policy.strangerMillis());
+    FrameDecoder decoder = new FrameDecoder(rejected, peer);
     channel
         .pipeline()
         .addLast(
             all.tls().handler(channel.alloc()),
+            new PacedWriter(),
             new FlushConsolidationHandler(SocketOptions.FLUSHES_JOINED_MAX, true),
             peer,
-            new FrameDecoder(rejected, peer),
-            new ServerConnection(reception, clients, peer));
+            decoder,
+            connection(decoder, peer));
   }
 
   /**
@@ -280,6 +289,10 @@ public final class TransportServer implements Listener {
     metrics.watch(this);
   }
 
+  Budgets budgets() {
+    return budgets;
+  }
+
   /** Connections now. */
   public int connections() {
     return connections.get();
@@ -289,6 +302,13 @@ public final class TransportServer implements Listener {
   public void close() {
     listeners.close().awaitUninterruptibly();
     open.close().awaitUninterruptibly();
+    closeLoops();
+  }
+
+  private void closeLoops() {
     loops.close();
+    if (bulkLoops != null) {
+      bulkLoops.close();
+    }
   }
 }

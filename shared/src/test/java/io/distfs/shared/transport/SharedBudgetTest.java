@@ -2,33 +2,80 @@ package io.distfs.shared.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class SharedBudgetTest {
-  private final SharedBudget budget = new SharedBudget(100);
-  private final AtomicInteger told = new AtomicInteger();
-  private final Runnable waiter = told::incrementAndGet;
+  private static final int MIB = 1 << 20;
+
+  private final SharedBudget budget =
+      new SharedBudget(new SharedBudget.Limits(4 * MIB, 3 * MIB, 2 * MIB));
+  private final Map<String, SharedBudget.Account> accounts = new HashMap<>();
+  private final List<String> told = new ArrayList<>();
+
+  private SharedBudget.Claim claim(String connection, int bytes, boolean isGranted) {
+    var account = accounts.computeIfAbsent(connection, _ -> new SharedBudget.Account());
+    var claim = budget.new Claim(account, bytes, bytes, () -> told.add(connection));
+    assertThat(claim.acquire()).isEqualTo(isGranted);
+    return claim;
+  }
 
   @Test
   void whoFindsNoRoomIsToldOnceWhenThereIs() {
-    budget.take(99);
-    assertThat(budget.hasRoom(waiter)).isTrue();
-    budget.take(50);
-    assertThat(budget.hasRoom(waiter)).isFalse();
-    budget.release(40);
-    assertThat(told).hasValue(0);
-    budget.release(40);
-    budget.release(40);
-    assertThat(told).hasValue(1);
+    var first = claim("a", 3 * MIB, true);
+    var second = claim("b", MIB, true);
+    claim("c", MIB, false);
+    assertThat(told).isEmpty();
+    first.release();
+    second.release();
+    assertThat(told).containsExactly("c");
   }
 
   @Test
   void whoIsForgottenIsNotTold() {
-    budget.take(200);
-    assertThat(budget.hasRoom(waiter)).isFalse();
-    budget.forget(waiter);
-    budget.release(200);
-    assertThat(told).hasValue(0);
+    var all = claim("a", 8 * MIB, true);
+    claim("b", MIB, false).release();
+    all.release();
+    assertThat(told).isEmpty();
+    assertThat(budget.usedBytes()).isZero();
+    assertThat(budget.waitingClaims()).isZero();
+  }
+
+  @Test
+  void connectionsAlternate() {
+    var all = claim("other", 4 * MIB, true);
+    List.of("a", "a", "a", "b", "b", "b").forEach(name -> claim(name, MIB / 2, false));
+    all.release();
+    assertThat(told).containsExactly("a", "b", "a", "b", "a", "b");
+  }
+
+  @Test
+  void connectionsThatHoldMemoryLeaveSomeForOthers() {
+    claim("a", 2 * MIB, true);
+    claim("a", MIB, false);
+    claim("b", MIB, true);
+    claim("b", MIB, false);
+    claim("c", MIB, true);
+    claim("d", SharedBudget.ALLOWANCE_BYTES, true);
+  }
+
+  @Test
+  void responseThatIsNotProducedLosesItsGrantAndIsChargedLater() {
+    var hung = new ResponseClaim(budget, new SharedBudget.Account(), 4 * MIB, false, () -> {});
+    assertThat(hung.acquire()).isTrue();
+    claim("a", MIB, false);
+    long now = System.nanoTime();
+    budget.tick(now);
+    budget.tick(now);
+    assertThat(told).isEmpty();
+    budget.tick(now + SharedBudget.TICK_NANOS);
+    assertThat(told).containsExactly("a");
+    Runnable release = hung.complete(4 * MIB);
+    assertThat(budget.usedBytes()).isEqualTo(5 * MIB);
+    release.run();
+    assertThat(budget.usedBytes()).isEqualTo(MIB);
   }
 }

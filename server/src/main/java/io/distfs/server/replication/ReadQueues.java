@@ -1,0 +1,89 @@
+package io.distfs.server.replication;
+
+import io.distfs.shared.transport.Responder;
+import java.util.Collections;
+import java.util.Map;
+import java.util.WeakHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+
+/**
+ * Tells a busy disk from a failing one by how fast its queue of reads moves. Behind a busy disk a
+ * read reports progress and waits. Behind a failing one its client times out, and tries another
+ * replica. Thread-safe.
+ */
+final class ReadQueues {
+  /** So long after the last progress, the client has asked another server, or this one again. */
+  static final long AWAITED_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+
+  /** Between two polls, half a second apart. A seeking hard disk does several times as many. */
+  static final int BUSY_READS_MIN = 8;
+
+  /** At that rate, a shorter queue drains within the client's timeout. */
+  static final int LONG_QUEUE_READS = 32;
+
+  private final LongSupplier nanoClock;
+
+  /** Weak, since a disk that is opened again has a new pool. */
+  private final Map<Executor, Counts> disks = Collections.synchronizedMap(new WeakHashMap<>());
+
+  private record Counts(AtomicLong entered, AtomicLong started) {}
+
+  ReadQueues(LongSupplier nanoClock) {
+    this.nanoClock = nanoClock;
+  }
+
+  Ticket ticket(Responder responder) {
+    return new Ticket(responder);
+  }
+
+  /** One request, which may queue for several disks. */
+  final class Ticket {
+    private final Responder responder;
+    private volatile long progressNanos = nanoClock.getAsLong();
+
+    private Ticket(Responder responder) {
+      this.responder = responder;
+    }
+
+    /** The pool of a disk, for a task of this request. */
+    Executor on(Executor disk) {
+      Counts counts =
+          disks.computeIfAbsent(disk, _ -> new Counts(new AtomicLong(), new AtomicLong()));
+      return task -> {
+        disk.execute(
+            () -> {
+              counts.started.incrementAndGet();
+              task.run();
+            });
+        long position = counts.entered.incrementAndGet();
+        if (position - counts.started.get() > LONG_QUEUE_READS) {
+          reportUntil(position, counts.started);
+        }
+      };
+    }
+
+    private void reportUntil(long position, AtomicLong started) {
+      AtomicLong seen = new AtomicLong(started.get());
+      responder.reportProgressWhile(
+          () -> {
+            long now = started.get();
+            long before = seen.getAndSet(now);
+            boolean advances = before < position && now - before >= BUSY_READS_MIN;
+            if (advances) {
+              progressNanos = nanoClock.getAsLong();
+            }
+            return advances;
+          });
+    }
+
+    /** A read is carried out only while its client waits: else a slow disk never recovers. */
+    void requireAwaited() {
+      if (nanoClock.getAsLong() - progressNanos > AWAITED_NANOS_MAX) {
+        throw ReadFanOut.busy();
+      }
+    }
+  }
+}
