@@ -152,12 +152,17 @@ public final class Whereabouts implements Peers {
         .toList();
   }
 
+  /** A move leads to loopback if a server of this machine told of it: no use to other machines. */
   private HostPort elsewhere(KeyedServer known) {
     if (known.server().equals(own.server())) {
       return own.address();
     }
     Move move = moves.get(known.server());
-    return move != null && move.to().equals(address(known.server())) ? move.to() : known.address();
+    return move != null
+            && move.to().equals(address(known.server()))
+            && !move.to().host().matches(LOOPBACK)
+        ? move.to()
+        : known.address();
   }
 
   /** That server has proved who it is, and says where it is. */

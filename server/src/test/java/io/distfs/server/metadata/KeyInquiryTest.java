@@ -12,6 +12,7 @@ import io.distfs.server.store.RocksDbMetaStore;
 import io.distfs.server.store.StoreSettings;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.HostPort;
+import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.ByteString;
@@ -90,12 +91,15 @@ class KeyInquiryTest {
   }
 
   private static void apply(MetadataState state, int number) {
-    KeyedServer server = server(number);
+    apply(state, server(number), "host" + number);
+  }
+
+  private static void apply(MetadataState state, KeyedServer server, String host) {
+    int number = server.server().value();
     Command command =
         Command.system(
             new Mutation.Access(
-                new AccessChange.AddServer(
-                    server.key(), server.server(), server.address(), "host" + number)));
+                new AccessChange.AddServer(server.key(), server.server(), server.address(), host)));
     Batch batch =
         new Batch(Clusters.CREATED.plusSeconds(number), List.of(CommandCodec.encode(command)));
     assertThat(state.apply(number, BatchCodec.encode(batch))).isInstanceOf(Outcomes.class);
@@ -131,6 +135,49 @@ class KeyInquiryTest {
       assertThat(new KnownKeys(state, Neighbours.load(folder.resolve("neighbours.json"))).servers())
           .as("after a start")
           .contains(server(4));
+    }
+  }
+
+  @Test
+  void loopbackAddressThatANeighbourToldIsNotAnnounced() {
+    try (RocksDbMetaStore store =
+        RocksDbMetaStore.open(folder.resolve("meta"), StoreSettings.DEFAULT)) {
+      MetadataState state = MetadataState.open(store, Clusters.ofThree(), Level.KEYS);
+      KnownKeys keys = new KnownKeys(state, Neighbours.load(folder.resolve("neighbours.json")));
+      List<ServerInfo> local = Clusters.ofThree().servers();
+      KeyedServer beside =
+          new KeyedServer(
+              server(2).server(), new HostPort(server(1).address().host(), 7401), server(2).key());
+      Whereabouts whereabouts =
+          new Whereabouts(
+              new Whereabouts.Own(server(1).server(), local.get(0).address(), server(1).address()),
+              null,
+              state,
+              keys);
+      keys.heard(List.of(server(1), beside));
+      assertThat(whereabouts.address(beside.server())).isEqualTo(beside.address());
+      answers.states.put(
+          beside.address(),
+          new ClusterState(
+              Clusters.ofThree(),
+              beside.server(),
+              null,
+              List.of(),
+              new ClusterState.Local(Level.HIGHEST, null, "", null, List.of(server(1), beside))));
+      raft.leader = null;
+      KeyInquiry inquiry = new KeyInquiry(raft, state, whereabouts, keys, answers);
+      Awaitility.await()
+          .atMost(Duration.ofSeconds(10))
+          .until(
+              () -> {
+                inquiry.run();
+                return local.get(1).address().equals(whereabouts.address(beside.server()));
+              });
+
+      apply(state, server(1), "host");
+      apply(state, beside, "host");
+
+      assertThat(whereabouts.keyed()).containsExactly(server(1), beside);
     }
   }
 }
