@@ -54,6 +54,9 @@ import org.slf4j.LoggerFactory;
  * crash the state is some earlier one, whole, and the Raft log is replayed from its index.
  */
 public final class MetadataState implements ReplicatedState {
+  /** Less takes milliseconds, and flushing it ahead would only add small files. */
+  private static final long APPLY_THREAD_FLUSH_BYTES_MAX = 4L << 20;
+
   private static final Logger LOG = LoggerFactory.getLogger(MetadataState.class);
 
   private final DurableMetaStore store;
@@ -338,6 +341,13 @@ public final class MetadataState implements ReplicatedState {
     }
     applied.forEach(listener -> listener.applied(commands, outcomes.list()));
     return outcomes;
+  }
+
+  @Override
+  public void prepareSnapshot() {
+    if (store.unwrittenBytes() > APPLY_THREAD_FLUSH_BYTES_MAX) {
+      store.flush();
+    }
   }
 
   @Override

@@ -2,7 +2,6 @@ package io.distfs.server.raft;
 
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.util.RepeatedTimer;
-import java.lang.reflect.Field;
 
 /**
  * Starts the election timer of a server that starts as a learner, which JRaft leaves off. Such a
@@ -17,12 +16,6 @@ final class ElectionTimer {
   private ElectionTimer() {}
 
   static void start(NodeImpl node) {
-    try {
-      Field timer = NodeImpl.class.getDeclaredField("electionTimer");
-      timer.setAccessible(true);
-      ((RepeatedTimer) timer.get(node)).start();
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("this version of JRaft has no field electionTimer", e);
-    }
+    JRaftFields.get(node, "electionTimer", RepeatedTimer.class).start();
   }
 }

@@ -31,6 +31,12 @@ record FileSum(long bytes, int crc) {
     return new FileSum(bytes, (int) crc.getValue());
   }
 
+  /** The size in a listed sum; 0 if it has none. */
+  static long bytesIn(String listed) {
+    String size = listed.substring(0, Math.max(0, listed.indexOf(' ')));
+    return size.matches("\\d{1,18}") ? Long.parseLong(size) : 0;
+  }
+
   @Override
   public String toString() {
     return "%d %08x".formatted(bytes, crc);

@@ -77,6 +77,8 @@ public final class JRaftEngine implements RaftMember {
 
   private final Timer commits = new Timer();
   private final ReplyGate replies = new ReplyGate();
+  private volatile @Nullable LogRetention retention;
+  private volatile boolean hasPeers;
   private volatile int groupSize;
   private volatile long abstainsUntilNanos = System.nanoTime();
 
@@ -167,6 +169,7 @@ public final class JRaftEngine implements RaftMember {
               Errno.EIO,
               "the Raft engine in " + settings.folder() + " does not start; see the log");
     }
+    retention = new LogRetention(node, stores.log());
     logEndAtStart = node.getLastLogIndex();
     Configuration group = node.getCurrentConf();
     if (group != null && !group.isEmpty()) {
@@ -190,6 +193,7 @@ public final class JRaftEngine implements RaftMember {
 
   private void followGroup(Configuration group) {
     groupSize = group.size();
+    hasPeers = group.size() + group.getLearners().size() > 1;
     disk.follow(group.size());
     GroupThreads.follow(names.group(), group.listPeers());
   }
@@ -406,10 +410,29 @@ public final class JRaftEngine implements RaftMember {
     return adapter.term();
   }
 
-  /** {@inheritDoc} The log is purged up to the snapshot before this one: followers may lag. */
+  /**
+   * {@inheritDoc} Blocks while the state is flushed. The log is purged as far as {@link
+   * LogRetention} allows, and at most up to the snapshot before this one.
+   */
   @Override
   public CompletableFuture<Void> snapshot() {
-    return snapshotThrough(adapter.deliveredIndex(), SNAPSHOT_ATTEMPTS_MAX);
+    return CompletableFuture.runAsync(state::prepareSnapshot, Runnable::run)
+        .thenCompose(_ -> snapshotThrough(adapter.deliveredIndex(), SNAPSHOT_ATTEMPTS_MAX));
+  }
+
+  private long retainedLogBytes() {
+    long index = snapshots.index();
+    if (!hasPeers || index == 0) {
+      return 0;
+    }
+    try {
+      return LogRetention.bytesFor(
+          SnapshotListing.read(folder.snapshot(index)).bytes(),
+          folder.root().toFile().getUsableSpace());
+    } catch (FsException e) { // a damaged snapshot must not prevent its replacement
+      LOG.info("keeping no extra log, since the size of the state is unknown: {}", e.detail());
+      return 0;
+    }
   }
 
   /** During the first batch after a snapshot, JRaft sees nothing new and reports success. */
@@ -431,6 +454,10 @@ public final class JRaftEngine implements RaftMember {
   }
 
   private CompletableFuture<Void> requestSnapshot() {
+    LogRetention started = retention;
+    if (started != null) {
+      started.keep(retainedLogBytes());
+    }
     CompletableFuture<Void> taken = new CompletableFuture<>();
     node.snapshot(
         status -> {

@@ -197,6 +197,16 @@ class LogStore implements LogStorage {
   @Override
   @Deprecated
   public long getTerm(long index) {
+    return termOf(index);
+  }
+
+  /** See {@link WriteAheadLog#firstWithin}. */
+  long firstWithin(long bytes) {
+    return open().firstWithin(bytes);
+  }
+
+  /** 0 if there is no such entry. */
+  long termOf(long index) {
     LogEntry entry = getEntry(index);
     return entry == null ? 0 : entry.getId().getTerm();
   }

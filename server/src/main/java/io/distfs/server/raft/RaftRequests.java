@@ -134,7 +134,7 @@ final class RaftRequests implements RequestHandler, AutoCloseable {
   /** A download begins with the listing, so that is when the snapshot is verified. */
   private void sendFile(PeerContext context, GetFileRequest request) {
     snapshots.requested();
-    Runnable send = () -> handle(processor(request), context, request);
+    Runnable send = () -> sendChunk(context, request);
     if (!request.getFilename().equals(SnapshotListing.FILE)) {
       pool.execute(send);
       return;
@@ -149,6 +149,15 @@ final class RaftRequests implements RequestHandler, AutoCloseable {
                   context.responder().fail(Errno.EIO, Reasons.of(error));
                   return null;
                 });
+  }
+
+  private void sendChunk(PeerContext context, GetFileRequest request) {
+    Message chunk = SnapshotChunks.read(request);
+    if (chunk == null) {
+      handle(processor(request), context, request);
+    } else {
+      context.sendResponse(chunk);
+    }
   }
 
   /** The commit index in the last message of a leader. */

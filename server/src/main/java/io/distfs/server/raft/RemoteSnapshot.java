@@ -41,11 +41,11 @@ public record RemoteSnapshot(
   /** The server verifies the snapshot before it responds, which may take minutes. */
   SnapshotListing listing() throws IOException {
     return new SnapshotListing(
-        LocalSnapshotPbMeta.parseFrom(read(SnapshotListing.FILE, 0).getData()));
+        LocalSnapshotPbMeta.parseFrom(chunk(request(SnapshotListing.FILE, 0)).getData()));
   }
 
-  /** The next bytes of a file. */
-  GetFileResponse read(String name, long offset) {
+  /** Requests the next bytes of a file, without waiting for them. */
+  CompletableFuture<Message> request(String name, long offset) {
     GetFileRequest request =
         GetFileRequest.newBuilder()
             .setReaderId(reader)
@@ -54,15 +54,14 @@ public record RemoteSnapshot(
             .setCount(CHUNK_BYTES)
             .setReadPartly(true)
             .build();
-    Message response =
-        await(
-            rpc.call(
-                    server,
-                    Lane.RAFT,
-                    MessageKind.RAFT,
-                    RaftMessageCodec.encode(request),
-                    STALL_MAX)
-                .thenApply(ReplyDelivery::decoded));
+    return rpc.call(
+            server, Lane.RAFT, MessageKind.RAFT, RaftMessageCodec.encode(request), STALL_MAX)
+        .thenApply(ReplyDelivery::decoded);
+  }
+
+  /** Waits for the response to a {@link #request}. */
+  GetFileResponse chunk(CompletableFuture<Message> requested) {
+    Message response = await(requested);
     return switch (response) {
       case GetFileResponse chunk when chunk.getErrorResponse().getErrorCode() == 0 -> chunk;
       case GetFileResponse refused -> throw failed(refused.getErrorResponse().getErrorMsg(), null);

@@ -20,6 +20,9 @@ public interface ReplicatedState {
   /** Index of the last entry whose effect is in the state; entries up to it are not applied. */
   long appliedIndex();
 
+  /** Does ahead of {@link #saveSnapshot} what need not hold up entries. Thread-safe; may block. */
+  default void prepareSnapshot() {}
+
   /** Writes the whole state into an empty folder. */
   void saveSnapshot(Path folder) throws IOException;
 

@@ -1,6 +1,5 @@
 package io.distfs.server.raft;
 
-import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileResponse;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.file.DurableFile;
@@ -51,9 +50,10 @@ public final class SnapshotDownload {
     Map<String, String> sums = listing.sums();
     deleteAllBut(sums);
     MessageFile.write(folder.resolve(SnapshotListing.FILE), listing.message());
+    ChunkPipeline chunks = new ChunkPipeline(source, System::nanoTime);
     for (Map.Entry<String, String> file : sums.entrySet()) {
       if (!verified.containsKey(file.getKey())) {
-        copy(source, file.getKey(), file.getValue());
+        copy(chunks, file.getKey(), file.getValue());
       }
     }
     for (Path directory : walk(Files::isDirectory)) {
@@ -94,18 +94,14 @@ public final class SnapshotDownload {
     }
   }
 
-  private void copy(RemoteSnapshot source, String name, String sum) throws IOException {
+  private void copy(ChunkPipeline chunks, String name, String sum) throws IOException {
     Path file = folder.resolve(name).normalize();
     if (!file.startsWith(folder.normalize())) {
       throw new FsException(Errno.EBADMSG, "the snapshot lists a file outside itself: " + name);
     }
     Files.createDirectories(Objects.requireNonNull(file.getParent()));
     try (FileOutputStream out = new FileOutputStream(file.toFile(), true)) {
-      GetFileResponse chunk;
-      do {
-        chunk = source.read(name, Files.size(file));
-        chunk.getData().writeTo(out);
-      } while (!chunk.getEof());
+      chunks.copy(name, Files.size(file), FileSum.bytesIn(sum), out);
       out.getFD().sync();
     }
     try {

@@ -48,6 +48,10 @@ record SnapshotListing(LocalSnapshotPbMeta message) {
             .allMatch(PeerNames::isOurs);
   }
 
+  long bytes() {
+    return sums().values().stream().mapToLong(FileSum::bytesIn).sum();
+  }
+
   /** By name, relative to the snapshot. */
   Map<String, String> sums() {
     Map<String, String> sums = new TreeMap<>();

@@ -87,6 +87,16 @@ public final class WriteAheadLog implements AutoCloseable {
     return last;
   }
 
+  /**
+   * The first entry of the newest files that fit into so many bytes, besides the one being written;
+   * {@link Long#MAX_VALUE} if none fits.
+   */
+  public long firstWithin(long bytes) {
+    List<WalFile> now = files;
+    long count = bytes / WalFolder.FILE_BYTES;
+    return count == 0 ? Long.MAX_VALUE : now.get((int) Math.max(0, now.size() - 1 - count)).first();
+  }
+
   /** Indices of the marked entries that were there at the start. */
   public List<Long> marked() {
     return marked;

@@ -14,6 +14,7 @@ import io.distfs.shared.transport.Lane;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.Reply;
 import io.distfs.shared.transport.RpcClient;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +24,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +46,7 @@ class SnapshotDownloadTest {
     private final Map<String, byte[]> files = new HashMap<>();
     private int chunksLeft = Integer.MAX_VALUE;
     private int sentBytes;
+    private int shortChunkAt = -1;
 
     void put(String name, int seed) throws IOException {
       byte[] content = new byte[FILE_BYTES];
@@ -63,7 +69,7 @@ class SnapshotDownloadTest {
         return CompletableFuture.failedFuture(new FsException(Errno.ETIMEDOUT, "the link is down"));
       } else {
         int from = (int) request.getOffset();
-        int bytes = Math.min(CHUNK_BYTES, file.length - from);
+        int bytes = Math.min(from == shortChunkAt ? 1 : CHUNK_BYTES, file.length - from);
         sentBytes += bytes;
         response
             .setData(ByteString.copyFrom(file, from, bytes))
@@ -149,5 +155,41 @@ class SnapshotDownloadTest {
 
     assertThatThrownBy(() -> download(Integer.MAX_VALUE)).hasMessageContaining("outside");
     assertThat(folder.resolve("escaped")).doesNotExist();
+  }
+
+  /** The most chunks that were requested and not yet written. */
+  private int mostInFlight(LongSupplier nanoClock) throws IOException {
+    int bytes = 100 * CHUNK_BYTES;
+    sender.files.put("large", new byte[bytes]);
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    AtomicInteger most = new AtomicInteger();
+    BooleanSupplier onWait =
+        () -> {
+          most.accumulateAndGet((sender.sentBytes - out.size()) / CHUNK_BYTES, Math::max);
+          return false;
+        };
+    new ChunkPipeline(
+            new RemoteSnapshot(sender, HostPort.parse("127.0.0.1:1"), 1, onWait), nanoClock)
+        .copy("large", 0, bytes, out);
+    assertThat(out.size()).isEqualTo(bytes).isEqualTo(sender.sentBytes);
+    return most.get();
+  }
+
+  @Test
+  void fastLinkHasManyChunksInFlight() throws IOException {
+    assertThat(mostInFlight(() -> 0)).isEqualTo(ChunkPipeline.IN_FLIGHT_MAX);
+  }
+
+  @Test
+  void slowLinkHasOneChunkInFlight() throws IOException {
+    assertThat(mostInFlight(() -> TimeUnit.SECONDS.toNanos(sender.sentBytes))).isEqualTo(1);
+  }
+
+  @Test
+  void shortChunkLeavesNoGap() throws IOException {
+    sender.put("state/a", 1);
+    sender.shortChunkAt = 3 * CHUNK_BYTES;
+    download(Integer.MAX_VALUE);
+    assertCopied("state/a");
   }
 }

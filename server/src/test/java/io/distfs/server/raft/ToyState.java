@@ -3,6 +3,7 @@ package io.distfs.server.raft;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.id.ServerId;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -28,6 +29,8 @@ class ToyState implements ReplicatedState {
   private long appliedIndex;
   private int applied;
   private int loaded;
+  private long paddingBytes;
+  private int prepared;
   private int saved;
   private int began;
   private int ended;
@@ -85,6 +88,12 @@ class ToyState implements ReplicatedState {
   public synchronized void saveSnapshot(Path folder) throws IOException {
     Path inner = Files.createDirectory(folder.resolve("inner"));
     Files.writeString(inner.resolve(FILE), appliedIndex + "\n" + String.join("\n", words));
+    if (paddingBytes > 0) {
+      try (RandomAccessFile padding =
+          new RandomAccessFile(inner.resolve("padding").toFile(), "rw")) {
+        padding.setLength(paddingBytes);
+      }
+    }
     saved++;
   }
 
@@ -127,5 +136,20 @@ class ToyState implements ReplicatedState {
   /** How often leadership began and has not ended: 0 or 1. */
   synchronized int leading() {
     return began - ended;
+  }
+
+  /** Makes the next snapshots larger by a sparse file. */
+  synchronized void padSnapshots(long bytes) {
+    paddingBytes = bytes;
+  }
+
+  @Override
+  public synchronized void prepareSnapshot() {
+    prepared += Thread.currentThread().getName().contains("FSMCaller") ? 0 : 1;
+  }
+
+  /** How often a snapshot was prepared on another thread than the one that applies. */
+  synchronized int prepared() {
+    return prepared;
   }
 }
