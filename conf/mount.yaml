@@ -52,7 +52,7 @@
 # Off-heap memory for dirty data; writers block when it is full.
 #write-buffer: 128MiB
 
-# Maximum prefetch for a sequential reader.
+# Maximum prefetch for a sequential reader; 8MiB grows as the link needs.
 #readahead: 8MiB
 
 # Read a local server's block files directly instead of over TCP.

@@ -1,5 +1,6 @@
 package io.distfs.client.cache;
 
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +23,7 @@ public final class Readahead {
   /** The kernel keeps two windows of four requests in flight, which overtake each other. */
   private static final int REORDERED_MAX = 8;
 
-  private final int windowBytesMax;
+  private final IntSupplier windowBytesMax;
   private int windowBytesCap;
   private int windowBytes;
   private int streak;
@@ -31,8 +32,13 @@ public final class Readahead {
 
   /** Never more than so many bytes ahead. */
   public Readahead(int windowBytesMax) {
+    this(() -> windowBytesMax);
+  }
+
+  /** With a maximum that may change. */
+  public Readahead(IntSupplier windowBytesMax) {
     this.windowBytesMax = windowBytesMax;
-    this.windowBytesCap = windowBytesMax;
+    this.windowBytesCap = windowBytesMax.getAsInt();
   }
 
   /** Bytes to fetch. */
@@ -59,7 +65,7 @@ public final class Readahead {
       return null;
     }
     windowBytes = Math.min(windowBytesCap, Math.max(WINDOW_BYTES_MIN, 2 * windowBytes));
-    windowBytesCap = Math.min(windowBytesMax, Math.max(windowBytesCap, 2 * windowBytes));
+    windowBytesCap = Math.min(windowBytesMax.getAsInt(), Math.max(windowBytesCap, 2 * windowBytes));
     long from = Math.max(fetchedTo, expected);
     long to = expected + windowBytes;
     fetchedTo = to;

@@ -13,6 +13,7 @@ import io.distfs.shared.id.BlockId;
 import io.distfs.shared.inspect.WaitReason;
 import io.distfs.shared.metrics.Metrics;
 import io.distfs.shared.runtime.Scheduler;
+import io.distfs.shared.sizing.Hardware;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,7 +38,10 @@ public final class CachedBlocks implements AutoCloseable {
   /** About how many bytes are fetched at once for sequential readers. */
   public static final int SPAN_BYTES = 1 << 20;
 
-  /** Greatest number of spans fetched ahead and not read to their end; older ones are cached. */
+  /**
+   * Greatest number of spans fetched ahead and not read to their end; older ones are cached. On a
+   * larger machine, {@link PrefetchLimit} can raise it.
+   */
   public static final int SPANS_AHEAD_MAX = 16;
 
   private static final Logger LOG = LoggerFactory.getLogger(CachedBlocks.class);
@@ -48,7 +52,10 @@ public final class CachedBlocks implements AutoCloseable {
   private final BlockCache cache;
   private final Executor background;
   private final Supplier<Duration> patience;
-  private final SpansAhead ahead = new SpansAhead(SPANS_AHEAD_MAX);
+  private final SpansAhead ahead =
+      new SpansAhead(
+          new PrefetchLimit(
+              SPANS_AHEAD_MAX, (int) (Hardware.sizes().prefetchBytesMax() / SPAN_BYTES)));
 
   /**
    * @param patience how long whoever reads may wait now
@@ -203,6 +210,15 @@ public final class CachedBlocks implements AutoCloseable {
     return true;
   }
 
+  /**
+   * One reader's greatest window. The default setting, half of all spans, grows with their limit.
+   */
+  int windowBytesMax(int setting) {
+    return setting == SPANS_AHEAD_MAX / 2 * SPAN_BYTES
+        ? ahead.spansMax() / 2 * SPAN_BYTES
+        : setting;
+  }
+
   boolean canPrefetch() {
     return ahead.hasRoom(Scheduler.current().nanos());
   }
@@ -252,7 +268,9 @@ public final class CachedBlocks implements AutoCloseable {
     } finally { // readers wait for the span
       long began = Scheduler.current().nanos();
       if (fetch(span, patience.get())) {
-        ahead.fetchedIn(Duration.ofNanos(Scheduler.current().nanos() - began));
+        long now = Scheduler.current().nanos();
+        long bytes = span.parts().stream().mapToLong(part -> part.slice().length()).sum();
+        ahead.fetched(bytes, Duration.ofNanos(now - began), now);
       } else if (span.isEmpty()) {
         ahead.remove(span);
       }

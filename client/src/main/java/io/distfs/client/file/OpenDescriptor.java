@@ -17,7 +17,9 @@ public final class OpenDescriptor {
   OpenDescriptor(OpenInode file, FileParts parts) {
     this.file = file;
     this.errors = parts.ledger().openFile(file.inode(), file.errors());
-    this.window = new ReadWindow(file, parts.settings().readaheadBytesMax());
+    this.window =
+        new ReadWindow(
+            file, () -> parts.cached().windowBytesMax(parts.settings().readaheadBytesMax()));
   }
 
   /** Internal: from now on the journal knows which errors are due to the open of this number. */

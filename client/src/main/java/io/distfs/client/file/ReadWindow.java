@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,9 +58,9 @@ final class ReadWindow {
 
   private volatile CompletableFuture<Void> mapFetch = CompletableFuture.completedFuture(null);
 
-  ReadWindow(OpenInode file, int bytesMax) {
+  ReadWindow(OpenInode file, IntSupplier bytesMax) {
     this.file = file;
-    this.isEnabled = bytesMax > 0;
+    this.isEnabled = bytesMax.getAsInt() > 0;
     this.policy = new Readahead(bytesMax);
   }
 

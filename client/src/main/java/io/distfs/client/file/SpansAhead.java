@@ -20,8 +20,13 @@ final class SpansAhead {
   /** Small ranges do not fit the block cache, so they make room only once they seem abandoned. */
   static final Duration ABANDONED_TIME = Duration.ofSeconds(2);
 
-  private final int spansMax;
   private final ReentrantLock lock = Scheduler.current().newLock();
+
+  @GuardedBy("lock")
+  private final PrefetchLimit limit;
+
+  /** A copy of the limit, which each read asks for. */
+  private volatile int spansMax;
 
   /** In the order they were begun. */
   @GuardedBy("lock")
@@ -36,9 +41,14 @@ final class SpansAhead {
   /** A span to be fetched, and the one that had to make room for it, if any. */
   record Begun(SpanAhead span, @Nullable SpanAhead displaced) {}
 
-  SpansAhead(int spansMax) {
-    this.spansMax = spansMax;
+  SpansAhead(PrefetchLimit limit) {
+    this.limit = limit;
+    this.spansMax = limit.spans();
     this.inFlightMax = spansMax;
+  }
+
+  int spansMax() {
+    return spansMax;
   }
 
   /** The part that has a byte of a block or is fetching it, or null. */
@@ -94,10 +104,12 @@ final class SpansAhead {
     }
   }
 
-  /** Adapts the number of spans in flight to how long one took. */
-  void fetchedIn(Duration time) {
+  /** Adapts the number of spans, and of those in flight, to how long one took. */
+  void fetched(long bytes, Duration time, long nowNanos) {
     lock.lock();
     try {
+      limit.fetched(bytes, nowNanos - time.toNanos(), nowNanos);
+      spansMax = limit.spans();
       inFlightMax =
           Math.clamp(
               time.compareTo(FETCH_TIME_MAX) > 0 ? inFlightMax / 2 : inFlightMax + 1, 1, spansMax);

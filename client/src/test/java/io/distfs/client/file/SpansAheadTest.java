@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class SpansAheadTest {
   private static final int LENGTH = 8192;
 
-  private final SpansAhead spans = new SpansAhead(2);
+  private final SpansAhead spans = new SpansAhead(new PrefetchLimit(2, 2));
   private final BlockInfo block =
       new BlockInfo(new BlockId(1), 4 << 20, 0, List.of(new ServerId(1)), 3);
   private final AtomicInteger givenBack = new AtomicInteger();
@@ -77,9 +77,9 @@ class SpansAheadTest {
   @Test
   void slowFetchesReduceTheSpansInFlight() {
     SpanAhead _ = begin(0);
-    spans.fetchedIn(Duration.ofSeconds(5));
+    spans.fetched(1, Duration.ofSeconds(5), 0);
     assertThat(spans.begin(ranges(1, 1), 0)).isNull();
-    spans.fetchedIn(Duration.ofMillis(5));
+    spans.fetched(1, Duration.ofMillis(5), 0);
     assertThat(spans.begin(ranges(1, 1), 0)).isNotNull();
   }
 

@@ -171,7 +171,7 @@ public final class MountKeys {
           "readahead",
           ConfigType.bytes(0, 64 * MIB),
           ByteSize.text(ClientSettings.READAHEAD_BYTES_MAX_DEFAULT),
-          "Maximum prefetch for a sequential reader.");
+          "Maximum prefetch for a sequential reader; 8MiB grows as the link needs.");
 
   /** Servers on this machine. */
   public static final ConfigKey<Boolean> LOCAL_READS =
