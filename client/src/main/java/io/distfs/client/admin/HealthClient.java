@@ -9,9 +9,12 @@ import io.distfs.shared.health.ClusterSummary;
 import io.distfs.shared.health.HealthReport;
 import io.distfs.shared.maintenance.Activity;
 import io.distfs.shared.message.ClusterState;
+import io.distfs.shared.runtime.RetryPolicy;
 import io.distfs.shared.transport.MonitoringRpcs;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 
 /** Asks a cluster for its health. Internal: not part of the supported client API. Stateless. */
@@ -20,6 +23,9 @@ public final class HealthClient {
    * One for a leader that fails meanwhile, one for a follower in the election, one for the next.
    */
   private static final int ATTEMPTS_MAX = 3;
+
+  private static final RetryPolicy RETRIES =
+      new RetryPolicy(Retry.ERRNOS, Duration.ZERO, RetryPolicy.NO_LIMIT);
 
   private HealthClient() {}
 
@@ -83,23 +89,37 @@ public final class HealthClient {
 
   private static ClusterSummary summary(
       AdminClient client, BiFunction<ClusterState, FsException, ClusterSummary> ofFailingLeader) {
-    for (int attempt = 1; ; attempt++) {
-      boolean isLast = attempt == ATTEMPTS_MAX;
-      ClusterState found = client.clusterState();
-      try {
-        ClusterSummary summary = summaryOfSender(client, found);
-        if (isLast || !summary.namesAnotherLeaderThan(found)) {
-          return summary;
-        }
-      } catch (FsException e) {
-        if (isLast || !Retry.isWorthwhile(e.errno())) {
-          // The state suffices to say that there is no leader.
-          return found.hasLeader()
-              ? ofFailingLeader.apply(found, e)
-              : ClusterSummary.of(found, List.of());
-        }
+    AtomicInteger attempts = new AtomicInteger();
+    return AdminRetries.atLeader(
+        RETRIES,
+        client::clusterState,
+        found ->
+            attempt(client, found, attempts.incrementAndGet() == ATTEMPTS_MAX, ofFailingLeader),
+        (_, attempt) -> attempt < ATTEMPTS_MAX);
+  }
+
+  /** Fails where another attempt may learn more; the last one settles for what it has. */
+  private static ClusterSummary attempt(
+      AdminClient client,
+      ClusterState found,
+      boolean isLast,
+      BiFunction<ClusterState, FsException, ClusterSummary> ofFailingLeader) {
+    ClusterSummary summary;
+    try {
+      summary = summaryOfSender(client, found);
+    } catch (FsException e) {
+      if (!isLast && Retry.isWorthwhile(e.errno())) {
+        throw e;
       }
+      // The state suffices to say that there is no leader.
+      return found.hasLeader()
+          ? ofFailingLeader.apply(found, e)
+          : ClusterSummary.of(found, List.of());
     }
+    if (!isLast && summary.namesAnotherLeaderThan(found)) {
+      throw new FsException(Errno.EAGAIN, "another leader has been elected");
+    }
+    return summary;
   }
 
   private static ClusterSummary summaryOfSender(AdminClient client, ClusterState state) {
