@@ -155,7 +155,7 @@ final class Claimer implements ClaimWalk.Owner {
     if (!predict(updates::allowsClaim)) {
       return;
     }
-    InodeId directory = resolver.directoryOf(inode);
+    InodeId directory = resolver.lastDirectoryOf(inode);
     if (directory != null) {
       missedIn(directory, known);
     }

@@ -186,12 +186,6 @@ public final class Resolver {
     return inodes.stream().map(cache::known).filter(Objects::nonNull).toList();
   }
 
-  /** Where the last lookup has found this inode; null if it has found another. */
-  @Nullable InodeId directoryOf(InodeId inode) {
-    Found last = lastFound;
-    return last.inode.equals(inode) ? last.directory : null;
-  }
-
   /** An inode and those that a program is likely to visit next, if known. Sends no request. */
   List<InodeId> walkFrom(InodeId first, int countMax) {
     List<InodeId> walk = prefetcher.walkFrom(first, countMax);
