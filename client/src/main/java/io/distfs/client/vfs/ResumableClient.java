@@ -110,6 +110,15 @@ public final class ResumableClient {
         .connected(MetadataClient::connect);
   }
 
+  /**
+   * As {@link #connectOver(PeerRpc, ClientSettings, StateJournal)}, waiting so long for a server.
+   */
+  public static ResumableClient connectOver(
+      PeerRpc rpc, ClientSettings settings, StateJournal journal, Duration silenceMax) {
+    return new ResumableClient(rpc, settings, DistfsClient.seeds(settings), journal)
+        .connected(metadata -> metadata.connect(silenceMax, _ -> {}));
+  }
+
   private ResumableClient connected(Consumer<MetadataClient> connect) {
     var _ = parts.connect(connect);
     return this;
