@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -53,9 +54,19 @@ class RollingUpgradeIT {
     }
   }
 
+  @Test
+  void lastReleaseUpgrades() throws IOException {
+    clusterUpgradesAndRollsBackUntilTheLevelIsRaised(ReleasedBuild.V0_3_0);
+  }
+
   @ParameterizedTest
-  @EnumSource
-  void clusterUpgradesAndRollsBackUntilTheLevelIsRaised(ReleasedBuild released) throws IOException {
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "V0_3_0")
+  void earlierReleasesUpgrade(ReleasedBuild released) throws IOException {
+    clusterUpgradesAndRollsBackUntilTheLevelIsRaised(released);
+  }
+
+  private void clusterUpgradesAndRollsBackUntilTheLevelIsRaised(ReleasedBuild released)
+      throws IOException {
     servers.forEach(server -> server.process().install(released::bin));
     Server first = cluster.begin(servers.getFirst());
     servers.subList(1, 3).forEach(server -> cluster.join(first, server));
