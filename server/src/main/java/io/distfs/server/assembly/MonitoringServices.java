@@ -122,6 +122,10 @@ public final class MonitoringServices {
     metrics.gauge("raft_is_leader", "1 on the leader.", () -> leads.getAsBoolean() ? 1 : 0);
   }
 
+  boolean isAnyMetadataDiskLow() {
+    return metadataDisk().isLow() || health.isMetadataDiskLow();
+  }
+
   private Vitals ownVitals() {
     return core.parts()
         .vitals(

@@ -38,6 +38,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 
 /**
@@ -68,6 +69,7 @@ final class UpkeepServices {
   private final TierServices tiers;
   private final StoreServices stores;
   private final LongAdder compactedBytes = new LongAdder();
+  private volatile BooleanSupplier isMetadataDiskLow = () -> false;
 
   UpkeepServices(
       ServerCore core,
@@ -92,7 +94,10 @@ final class UpkeepServices {
     builder = new BlockBuilder(services.replicas(), blocks);
     state.onChurn(compactor::noteChurn);
     state.onDataEvent(compactor::note);
-    indexer = new ReferenceIndexer(context, metadata.space()::isMetadataScarce);
+    indexer =
+        new ReferenceIndexer(
+            context, () -> isMetadataDiskLow.getAsBoolean() || metadata.space().isMetadataScarce());
+    compactor.surveyWhile(indexer.isSpaceLow());
     metadata.space().holdOverwritesWhile(compactor::isFreeing);
     scrubber =
         new Scrubber(
@@ -124,6 +129,10 @@ final class UpkeepServices {
 
   StoreServices stores() {
     return stores;
+  }
+
+  void pauseIndexingWhile(BooleanSupplier isLow) {
+    isMetadataDiskLow = isLow;
   }
 
   boolean isScrubOverdue() {

@@ -38,6 +38,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -75,6 +76,7 @@ public final class Compactor implements Task {
   private volatile Measurement reclaimable = new Measurement(-1, -1);
   private volatile @Nullable String obstacle;
   private volatile long secondsLeft = -1;
+  private volatile BooleanSupplier isIndexerPaused = () -> false;
 
   // Each confined to the thread of the task that uses it.
   private final TimeToGo timeToGo = new TimeToGo();
@@ -127,6 +129,11 @@ public final class Compactor implements Task {
   /** Sets which classes cannot be read now. Their blocks would hold up all others. */
   public void skipClasses(Predicate<StorageClass> isDown) {
     repacker.skipClasses(isDown);
+  }
+
+  /** Sets when the {@link ReferenceIndexer} is paused, so that the survey must not wait for it. */
+  public void surveyWhile(BooleanSupplier isPaused) {
+    isIndexerPaused = isPaused;
   }
 
   /** Shares the block IDs of compaction. */
@@ -237,7 +244,10 @@ public final class Compactor implements Task {
     }
     boolean isWalking = queue.isPresent() && defragmenter.stepWalk();
     // A scan of all extents would hold up the indexer, which shares the lane and makes it needless.
-    if (queue.isPresent() || context.state().level() < Level.SCALE || context.capacity().isLow()) {
+    if (queue.isPresent()
+        || context.state().level() < Level.SCALE
+        || context.capacity().isLow()
+        || isIndexerPaused.getAsBoolean()) {
       survey();
     }
     return Step.of(isWalking);

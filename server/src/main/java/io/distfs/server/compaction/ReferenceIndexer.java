@@ -15,10 +15,9 @@ import java.util.function.BooleanSupplier;
  * The leader's task that enters the rows of an upgraded filesystem in the {@link ReferenceTable}.
  * Its position is in the state. Confined to its lane.
  *
- * @param isSpaceScarce whether the metadata must not grow
+ * @param isSpaceLow whether the space that is left for metadata must be kept for clients
  */
-public record ReferenceIndexer(LeaderContext context, BooleanSupplier isSpaceScarce)
-    implements Task {
+public record ReferenceIndexer(LeaderContext context, BooleanSupplier isSpaceLow) implements Task {
   private static final Duration SPACE_PAUSE = Duration.ofSeconds(5);
 
   @Override
@@ -26,9 +25,8 @@ public record ReferenceIndexer(LeaderContext context, BooleanSupplier isSpaceSca
     if (context.read(ReferenceTable::isComplete)) {
       return Step.IDLE;
     }
-    if (isSpaceScarce.getAsBoolean()) {
-      return new Step.Waiting(
-          "the metadata disks are nearly full; free space on them", SPACE_PAUSE);
+    if (isSpaceLow.getAsBoolean()) {
+      return new Step.Waiting("a metadata disk is low on space; free space on it", SPACE_PAUSE);
     }
     long began = Scheduler.current().nanos();
     Result _ =

@@ -231,6 +231,15 @@ public final class HealthMonitor {
     return Duration.ofNanos(now - repairBusyNanos);
   }
 
+  /** Whether any server's metadata disk was low on space in the last round. */
+  public boolean isMetadataDiskLow() {
+    Sample sample = last;
+    return sample != null
+        && sample.observed().servers().stream()
+            .map(polled -> polled.vitals().metadataDisk())
+            .anyMatch(disk -> disk != null && disk.isLow());
+  }
+
   /** A line for each disk that was not ok in the last round. */
   public List<Activity> diskActivities() {
     Sample sample = last;

@@ -149,4 +149,21 @@ final class CompactorTest {
       assertThat(old.problems()).isEmpty();
     }
   }
+
+  @Test
+  void blocksAreReclaimedWhileTheIndexerIsPaused() {
+    try (WalkRig old = new WalkRig(directory.resolve("old"), Level.RESILIENCE)) {
+      InodeId file = old.file(InodeId.ROOT, "file", 1500);
+      old.punch(file, PAGE, BLOCK - PAGE);
+      old.system(new Mutation.RaiseLevel(Level.SCALE));
+      Compactor task = old.newCompactor();
+      task.surveyWhile(() -> true);
+
+      old.settle(task);
+
+      assertThat(old.blocksOf(file).getFirst().length()).isEqualTo(PAGE);
+      old.round(new ReferenceIndexer(old.context, () -> false));
+      assertThat(old.problems()).isEmpty();
+    }
+  }
 }
