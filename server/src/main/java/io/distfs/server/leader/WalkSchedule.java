@@ -32,6 +32,7 @@ public final class WalkSchedule {
   private final Scheduler clock;
   private volatile boolean isRequested;
   private volatile boolean hasChanges;
+  private boolean isUrgent;
   private boolean isLoaded;
   private ByteString position = ByteString.EMPTY;
   private long scanNanos;
@@ -52,6 +53,17 @@ public final class WalkSchedule {
     isRequested = true;
   }
 
+  /** Has a whole pass begin after the shortest rest. */
+  public void requestSoon() {
+    isRequested = true;
+    isUrgent = true;
+  }
+
+  /** Whether a pass is requested or has begun. */
+  public boolean isPending() {
+    return isRequested || checkpoint != null;
+  }
+
   /** Has a whole pass begin a day after the last. */
   public void noteChange() {
     hasChanges = true;
@@ -67,6 +79,7 @@ public final class WalkSchedule {
   public void cancel() {
     isLoaded = true;
     isRequested = false;
+    isUrgent = false;
     checkpoint = null;
     endedNanos = clock.nanos();
     restNanos = 0;
@@ -79,9 +92,10 @@ public final class WalkSchedule {
     }
     long rested = clock.nanos() - endedNanos;
     if (checkpoint == null
-        && rested >= restNanos
+        && rested >= (isUrgent ? Math.min(restNanos, REST_NANOS_MIN) : restNanos)
         && (isRequested || (hasChanges && rested >= DAY_NANOS))) {
       isRequested = false;
+      isUrgent = false;
       hasChanges = false;
       begin(ByteString.EMPTY, 0);
     }

@@ -7,6 +7,7 @@ import io.distfs.rules.query.StoragePolicies;
 import io.distfs.rules.row.FileRange;
 import io.distfs.server.leader.DueRanges;
 import io.distfs.server.leader.LeaderContext;
+import io.distfs.server.leader.WalkSchedule;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.runtime.Scheduler;
@@ -26,7 +27,7 @@ final class MigrationQueue {
   private static final int EVENTS_MAX = 65_536;
 
   private final LeaderContext cluster;
-  private final Runnable requestWalk;
+  private final WalkSchedule walk;
   private final DueRanges ranges = new DueRanges();
   private final ReentrantLock lock = Scheduler.current().newLock();
 
@@ -37,9 +38,9 @@ final class MigrationQueue {
   private volatile boolean hasPolicies;
   private volatile boolean mustReadPolicies = true;
 
-  MigrationQueue(LeaderContext cluster, Runnable requestWalk) {
+  MigrationQueue(LeaderContext cluster, WalkSchedule walk) {
     this.cluster = cluster;
-    this.requestWalk = requestWalk;
+    this.walk = walk;
   }
 
   /** Returns whether the event may give work. */
@@ -66,7 +67,7 @@ final class MigrationQueue {
       if (events.size() < EVENTS_MAX) {
         events.add(event);
       } else {
-        requestWalk.run();
+        walk.request();
       }
     } finally {
       lock.unlock();
@@ -84,11 +85,17 @@ final class MigrationQueue {
     }
   }
 
+  /** Events may have been missed: a walk has to find their work, and any moves that fail. */
+  void catchUp() {
+    mustReadPolicies = true;
+    walk.requestSoon();
+  }
+
   /** A new term begins, whose walk finds what has happened before. */
   void reset() {
     List<DataEvent> _ = takeEvents();
     List<FileRange> _ = ranges.takeAll();
-    mustReadPolicies = true;
+    catchUp();
   }
 
   /** Whether any data may have to be packed or moved. Until then events are dropped. */
@@ -124,7 +131,7 @@ final class MigrationQueue {
     }
     if (!cluster.read(
         reader -> new EventRanges(reader, ranges::add, cluster::requireActive).resolve(taken))) {
-      requestWalk.run();
+      walk.requestSoon();
     }
     return new MigrationPlanner.Scope(ranges.take(nowSeconds), true);
   }

@@ -55,6 +55,7 @@ public final class Migrator implements Task {
   private volatile @Nullable MigrationTotals working;
   private volatile @Nullable String obstacle;
   private volatile boolean isIndexed;
+  private volatile boolean isWalkPending;
 
   // Confined to the lane.
   private final SurveySchedule schedule = new SurveySchedule(RETRY_MIN, RETRY_MAX);
@@ -75,7 +76,7 @@ public final class Migrator implements Task {
     this.context = context;
     this.jobs = new JobQueue(context.cluster(), "migrations", changes::incrementAndGet);
     this.walk = new WalkSchedule(context.cluster(), Walk.MIGRATION, context.clock());
-    this.queue = new MigrationQueue(context.cluster(), walk::request);
+    this.queue = new MigrationQueue(context.cluster(), walk);
   }
 
   /**
@@ -123,9 +124,13 @@ public final class Migrator implements Task {
       return List.of(
           new Activity(Health.CLASS_STALLED, "some cold data waits: " + cause, 0, -1, false));
     }
-    return totals == null
-        ? List.of()
-        : List.of(new Activity(ACTIVITY, totals.summary(), 0, -1, false));
+    if (totals != null) {
+      return List.of(new Activity(ACTIVITY, totals.summary(), 0, -1, false));
+    }
+    return isWalkPending
+        ? List.of(
+            new Activity(ACTIVITY, "not all files are checked for cold data yet", 0, -1, false))
+        : List.of();
   }
 
   @Override
@@ -150,6 +155,7 @@ public final class Migrator implements Task {
     interrupt();
     queue.reset();
     walk.reset();
+    isWalkPending = false;
     obstacle = null;
   }
 
@@ -168,8 +174,9 @@ public final class Migrator implements Task {
   }
 
   private boolean stepBackground() {
-    if (!isIndexed) {
-      isIndexed = context.cluster().read(ReferenceTable::isComplete);
+    if (!isIndexed && context.cluster().read(ReferenceTable::isComplete)) {
+      isIndexed = true;
+      queue.catchUp(); // lower feature levels emit no events
     }
     if (queued == null && (walking == null || walking.isBetweenPages())) {
       queued = beginQueued();
@@ -181,7 +188,9 @@ public final class Migrator implements Task {
       }
       endQueued(current);
     }
-    return isIndexed && stepWalk();
+    boolean hasMore = isIndexed && stepWalk();
+    isWalkPending = isIndexed && walk.isPending();
+    return hasMore;
   }
 
   private @Nullable Queued beginQueued() {

@@ -8,10 +8,12 @@ import io.distfs.rules.row.Level;
 import io.distfs.rules.row.Records;
 import io.distfs.server.compaction.ReferenceIndexer;
 import io.distfs.server.leader.WalkRig;
+import io.distfs.server.leader.WalkSchedule;
 import io.distfs.server.task.Step;
 import io.distfs.server.task.WalkCheckpoint;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.FileType;
@@ -344,6 +346,55 @@ final class MigratorTest {
 
     rig.settle(next);
     assertClass(first, CODED);
+  }
+
+  @Test
+  void newLeaderFindsFailedMovesWithoutTheStoredRest() {
+    rig.file(cold, "file", 1);
+    movesFail = true;
+    rig.settle(migrator);
+    byte[] result =
+        ByteBuffer.allocate(9).put((byte) 1).putLong(Duration.ofHours(1).toNanos()).array();
+    rig.system(new Mutation.SaveWalk(Walk.MIGRATION, true, ByteString.wrap(result)));
+
+    migrator.reset();
+    rig.round(migrator);
+
+    assertThat(migrator.activities()).as("until the walk has ended").isNotEmpty();
+    rig.settle(migrator);
+    assertThat(migrator.activities())
+        .extracting(Activity::name)
+        .containsExactly(Health.CLASS_STALLED);
+  }
+
+  @Test
+  void classOfTheRootEndsTheRestAfterALongWalk() {
+    WalkSchedule walk = new WalkSchedule(rig.context, Walk.MIGRATION, rig.clock);
+    MigrationQueue queue = new MigrationQueue(rig.context, walk);
+    rig.context.state().onDataEvent(queue::note);
+    assertThat(walk.position()).isNotNull();
+    walk.complete(Duration.ofHours(1).toNanos());
+
+    set(InodeId.ROOT, Setting.CLASS, CODED.number());
+    assertThat(queue.take(rig.now().seconds(), true)).isNotNull();
+    rig.pass(Duration.ofMinutes(1));
+
+    assertThat(walk.position()).isNotNull();
+  }
+
+  @Test
+  void classSetJustBeforeAnUpgradeApplies() {
+    rig.close();
+    rig = new WalkRig(directory.resolve("old"), Level.RESILIENCE);
+    migrator = newMigrator();
+    InodeId file = rig.file(InodeId.ROOT, "file", 1);
+    rig.round(migrator);
+    set(InodeId.ROOT, Setting.CLASS_AFTER, 900);
+    set(InodeId.ROOT, Setting.CLASS, CODED.number());
+    rig.system(new Mutation.RaiseLevel(Level.SCALE));
+    rig.round(new ReferenceIndexer(rig.context, () -> false));
+
+    assertSettlesCheaply(file, CODED);
   }
 
   @Test
