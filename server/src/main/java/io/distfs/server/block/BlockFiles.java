@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -358,13 +359,19 @@ final class BlockFiles {
   }
 
   /** See {@link BlockStorage#verifyList}. */
-  int verifyList(int number) {
+  int verifyList(int number, Consumer<String> findings) {
     BlockFile file = files.get(number);
     if (file != null) {
       try {
         file.list().verify();
       } catch (FsException e) {
         LOG.warn("{}: its block list is not verified: {}", file.name(), e.detail());
+        findings.accept("a block list is not verified: " + e.detail() + "; check the disk");
+      }
+      if (file.list().missesBlocks()) {
+        findings.accept(
+            file.name()
+                + " has blocks that its block list lacks; check the disk and restart the server");
       }
     }
     return Objects.requireNonNullElse(files.higherKey(number), BlockStorage.NO_FILE);

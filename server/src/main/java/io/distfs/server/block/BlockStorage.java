@@ -45,8 +45,10 @@ public interface BlockStorage {
   /**
    * Compares the block list of the file with this number to its slots. Returns the next number in
    * use, or {@link #NO_FILE}.
+   *
+   * @param findings takes what an administrator has to act on, on any thread
    */
-  int verifyList(int file);
+  int verifyList(int file, Consumer<String> findings);
 
   /** Verifies a replica on the device; null if it is intact. ENOENT if it is not here. */
   @Nullable FsException damageOnDisk(BlockInfo row);

@@ -515,9 +515,9 @@ public final class BlockStore implements BlockStorage, AutoCloseable {
   }
 
   @Override
-  public int verifyList(int file) {
+  public int verifyList(int file, Consumer<String> findings) {
     requireOpen();
-    return files.verifyList(file);
+    return files.verifyList(file, findings);
   }
 
   /** Removes all block files that hold no block. */

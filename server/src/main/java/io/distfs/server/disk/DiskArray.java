@@ -376,9 +376,9 @@ public final class DiskArray implements BlockStorage {
   }
 
   @Override
-  public int verifyList(int file) {
+  public int verifyList(int file, Consumer<String> findings) {
     return inService().stream()
-        .mapToInt(disk -> disk.call(store -> store.verifyList(file)))
+        .mapToInt(disk -> disk.call(store -> store.verifyList(file, findings)))
         .min()
         .orElse(NO_FILE);
   }

@@ -47,6 +47,9 @@ final class ScrubPass {
   private long repaired;
   private String failure = "";
 
+  /** Set on a thread of the disk. */
+  private volatile String listFinding = "";
+
   ScrubPass(Scrubber.Parts parts, ScrubPosition position) {
     this.parts = parts;
     this.store = parts.store();
@@ -71,7 +74,7 @@ final class ScrubPass {
         damaged,
         repaired,
         lost,
-        failure);
+        failure.isEmpty() ? listFinding : failure);
   }
 
   /** Checks the next replica, or the next rows. */
@@ -82,7 +85,7 @@ final class ScrubPass {
     }
     StoredBlock next = ahead.peek();
     if (nextList != BlockStorage.NO_FILE && (next == null || nextList <= next.file())) {
-      nextList = store.verifyList(nextList);
+      nextList = store.verifyList(nextList, finding -> listFinding = finding);
       return;
     }
     if (next != null) {

@@ -227,14 +227,16 @@ class BlockListsTest {
   void scrubExposesADeviceThatLostTheInvalidation() {
     write(FEW);
     idle();
-    assertThat(store.verifyList(0)).isEqualTo(BlockStorage.NO_FILE);
+    List<String> findings = new ArrayList<>();
+    assertThat(store.verifyList(0, findings::add)).isEqualTo(BlockStorage.NO_FILE);
     byte[] clean = page(FileStateCodec.PAGE_OFFSET);
     write(1);
     overwrite(FileStateCodec.PAGE_OFFSET, clean);
     cutPower();
 
-    store.verifyList(0);
+    store.verifyList(0, findings::add);
 
+    assertThat(findings).hasSize(1);
     assertThat(store.statistics().checksumMismatches()).isOne();
     SampleBlocks.requireErrno(Errno.ENOSPC, () -> write(1));
     store.close();

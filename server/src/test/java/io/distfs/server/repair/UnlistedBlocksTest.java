@@ -150,7 +150,7 @@ class UnlistedBlocksTest {
     }
 
     @Override
-    public int verifyList(int file) {
+    public int verifyList(int file, Consumer<String> findings) {
       throw new AssertionError("not for the audit");
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.distfs.server.block.BlockStore;
 import io.distfs.server.block.BlockStoreSettings;
 import io.distfs.server.block.format.BlockListCodec;
+import io.distfs.server.block.format.Geometry;
 import io.distfs.shared.checksum.Crc32c;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -182,6 +183,26 @@ class ScrubberTest {
     listIdleFiles();
 
     assertThat(store.statistics().forces()).isEqualTo(fsyncs + 2);
+  }
+
+  @Test
+  void slotThatTheBlockListLacksFailsEveryPass() throws IOException {
+    Path path = folder.resolve("blocks/00000000.blk");
+    ByteBuffer before = ByteBuffer.wrap(Files.readAllBytes(path));
+    rows.remove(new BlockId(2));
+    store.delete(new BlockId(2));
+    store.sync();
+    listIdleFiles();
+    try (FileChannel file = FileChannel.open(path, StandardOpenOption.WRITE)) {
+      assertThat(file.write(before.position(Geometry.HEAD_BYTES), Geometry.HEAD_BYTES))
+          .isPositive();
+    }
+
+    for (ScrubRequest request : List.of(REQUEST, new ScrubRequest(6, 1))) {
+      scrubber.poll(request);
+      scrubber.run();
+      assertThat(scrubber.poll(request).failure()).contains("blocks/00000000", "restart");
+    }
   }
 
   private void listIdleFiles() {
