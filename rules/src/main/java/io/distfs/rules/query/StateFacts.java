@@ -38,6 +38,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -292,27 +295,53 @@ public final class StateFacts {
    * its grant is closed. Then a server may delete it.
    */
   public boolean isGarbage(BlockId block) {
-    return block.value() < records.counters().nextBlock
-        && records.block(block) == null
-        && !isInOpenGrant(block);
+    return garbageTest().test(block);
   }
 
-  /** Whether a live session, compaction or a move may still name the block for the first time. */
-  public boolean isInOpenGrant(BlockId block) {
-    if (RepackGrant.read(records.reader()).contains(block)
-        || RepackGrant.ofMoves(records.reader()).contains(block)) {
-      return true;
+  /**
+   * {@link #isGarbage} for many blocks. It reads the sessions once, so the view must not change.
+   */
+  public Predicate<BlockId> garbageTest() {
+    long nextBlock = nextBlock();
+    NavigableMap<Long, Long> grants = sessionGrants();
+    return block ->
+        block.value() < nextBlock && records.block(block) == null && !isInOpenGrant(block, grants);
+  }
+
+  private boolean isInOpenGrant(BlockId block, NavigableMap<Long, Long> sessionGrants) {
+    Map.Entry<Long, Long> grant = sessionGrants.floorEntry(block.value());
+    return (grant != null && block.value() < grant.getValue())
+        || RepackGrant.read(records.reader()).contains(block)
+        || RepackGrant.ofMoves(records.reader()).contains(block);
+  }
+
+  /**
+   * The block IDs that a session, compaction or a move may still commit: disjoint ranges, from the
+   * first ID to the exclusive end. The map is the caller's.
+   */
+  public NavigableMap<Long, Long> openGrants() {
+    NavigableMap<Long, Long> grants = sessionGrants();
+    for (RepackGrant grant :
+        List.of(RepackGrant.read(records.reader()), RepackGrant.ofMoves(records.reader()))) {
+      if (grant.next() < grant.end()) {
+        grants.put(grant.next(), grant.end());
+      }
     }
+    return grants;
+  }
+
+  private NavigableMap<Long, Long> sessionGrants() {
+    NavigableMap<Long, Long> grants = new TreeMap<>();
     byte[] from = Keys.tagged(Keys.SESSION_GRANTS_TAG, 0);
     byte[] to = Keys.tagged(Keys.SESSION_HELD_TAG, 0);
     try (MetaReader.Cursor cursor = records.reader().scan(Table.SESSION, from, to)) {
       while (cursor.next()) {
-        if (Grants.decode(cursor.value()).blockRange(block.value()) != null) {
-          return true;
+        for (Grants.Range range : Grants.decode(cursor.value()).blocks()) {
+          grants.merge(range.first(), range.end(), Math::max);
         }
       }
     }
-    return false;
+    return grants;
   }
 
   /** The end of the IDs for moves, which grows with each grant; 0 before the first. */

@@ -47,7 +47,7 @@ public final class LocalBlockTable implements BlockTable {
   @Override
   public void withRubbishTest(Consumer<Predicate<BlockId>> user) {
     try (MetaStore.Snapshot snapshot = state.snapshot()) {
-      user.accept(new StateFacts(snapshot)::isGarbage);
+      user.accept(new StateFacts(snapshot).garbageTest());
     }
   }
 
