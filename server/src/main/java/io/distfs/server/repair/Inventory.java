@@ -1,5 +1,6 @@
 package io.distfs.server.repair;
 
+import io.distfs.rules.query.StateFacts;
 import io.distfs.rules.row.BlockRow;
 import io.distfs.rules.row.Level;
 import io.distfs.rules.row.MetaStore;
@@ -15,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,9 +32,7 @@ import org.slf4j.LoggerFactory;
 public final class Inventory {
   private static final Logger LOG = LoggerFactory.getLogger(Inventory.class);
 
-  /** Short at first: a block that was uploaded before the start may be committed after it. */
   private static final long PERIOD_NANOS_MIN = TimeUnit.SECONDS.toNanos(5);
-
   private static final long PERIOD_NANOS_MAX = TimeUnit.DAYS.toNanos(1);
   private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
@@ -47,6 +47,7 @@ public final class Inventory {
   private final List<BlockId> missing = new ArrayList<>();
   private OptionalLong leaderIndex = OptionalLong.empty();
   private TableWalk walk;
+  private @Nullable LateCommits late;
   private long periodNanos = PERIOD_NANOS_MIN;
   private long dueNanos;
   private long reported;
@@ -81,20 +82,25 @@ public final class Inventory {
       generation = store.generation();
       leaderIndex = OptionalLong.empty();
       missing.clear();
+      late = null;
       walk = new TableWalk(nanoClock);
       periodNanos = PERIOD_NANOS_MIN;
       dueNanos = began;
     }
-    boolean more = began - dueNanos >= 0;
+    boolean more = isDue();
     while (more) {
-      // Status waits only for the first pass, so later ones read one page a call.
-      more = step() && !isTaken() && nanoClock.getAsLong() - began < STEP_NANOS;
+      // Status waits only for the first pass, so later passes over the table read one page a call.
+      more = step() && (!isTaken() || isLateDue()) && nanoClock.getAsLong() - began < STEP_NANOS;
     }
   }
 
   /** Whether a walk is due or under way. For the thread that calls {@link #run}. */
   public boolean isDue() {
-    return nanoClock.getAsLong() - dueNanos >= 0;
+    return nanoClock.getAsLong() - dueNanos >= 0 || isLateDue();
+  }
+
+  private boolean isLateDue() {
+    return late != null && late.isDue();
   }
 
   /** Returns whether another step can follow at once. */
@@ -109,13 +115,21 @@ public final class Inventory {
     if (!reportMissing()) { // what an earlier step could not report
       return false;
     }
-    boolean ended;
-    try (RepairSnapshot snapshot = RepairSnapshot.of(state.get())) {
+    boolean ended = false;
+    MetaStore.Snapshot view = state.get();
+    try (RepairSnapshot snapshot = RepairSnapshot.of(view)) {
       if (snapshot.appliedIndex() < leaderIndex.getAsLong()
           || snapshot.level() < Level.PLACE_BLOCKS) {
         return false;
       }
-      ended = walk.step(snapshot, this::check);
+      if (late == null) {
+        late = new LateCommits(new StateFacts(view), nanoClock);
+      }
+      if (late.isDue()) {
+        late.step(new StateFacts(view), this::check);
+      } else {
+        ended = walk.step(snapshot, this::check);
+      }
     }
     if (!reportMissing()) {
       return false;

@@ -44,7 +44,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 
 /** A server's disks in directories, with a hand-driven timer and injected faults. */
-final class TestDisks implements AutoCloseable {
+public final class TestDisks implements AutoCloseable {
   static final int BLOCK_BYTES = 8192;
   static final int FILE_BYTES = 256 << 10;
 
@@ -63,11 +63,11 @@ final class TestDisks implements AutoCloseable {
   final Set<Path> broken = ConcurrentHashMap.newKeySet();
 
   final Map<Path, CompletableFuture<Boolean>> hanging = new ConcurrentHashMap<>();
-  DiskArray array;
+  public DiskArray array;
   private DiskMover mover;
   private long nanos;
 
-  TestDisks(Path data) throws IOException {
+  public TestDisks(Path data) throws IOException {
     this.data = Files.createDirectory(data);
     open();
     awaitOpen();
