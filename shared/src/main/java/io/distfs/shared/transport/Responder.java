@@ -40,7 +40,8 @@ public interface Responder {
    *
    * @param isMapped whether the bytes are sent from a mapped file, and so take less memory
    * @param retry runs on an event loop once the memory is reserved, if this returns false. Until
-   *     then the handler neither responds nor keeps the response's data. It may call this again
+   *     then the handler keeps none of the response's data, and responds only to fail. It may call
+   *     this again
    * @return whether the handler can continue at once
    */
   default boolean reserve(int bytes, boolean isMapped, Runnable retry) {

@@ -133,6 +133,7 @@ final class SharedBudget {
     void fill(int actualBytes) {
       change(
           () -> {
+            stopWaiting();
             charge(this, chargedBytes == 0 ? actualBytes : Math.max(0, actualBytes - bytes));
             unfilled.remove(this);
           });
@@ -152,12 +153,16 @@ final class SharedBudget {
     void release() {
       change(
           () -> {
-            if (chargedBytes == 0 && account.waiting.remove(this)) {
-              waitingClaims.decrementAndGet();
-            }
+            stopWaiting();
             unfilled.remove(this);
             charge(this, -chargedBytes);
           });
+    }
+
+    private void stopWaiting() {
+      if (chargedBytes == 0 && account.waiting.remove(this)) {
+        waitingClaims.decrementAndGet();
+      }
     }
 
     private void change(Runnable step) {

@@ -78,4 +78,22 @@ class SharedBudgetTest {
     release.run();
     assertThat(budget.usedBytes()).isEqualTo(MIB);
   }
+
+  @Test
+  void claimThatIsFilledWhileItWaitsIsNotGrantedLater() {
+    int bytes = 1 << 20;
+    SharedBudget small = new SharedBudget(new SharedBudget.Limits(bytes, bytes, bytes));
+    SharedBudget.Claim holder = small.new Claim(new SharedBudget.Account(), bytes, bytes, () -> {});
+    SharedBudget.Claim timedOut =
+        small.new Claim(new SharedBudget.Account(), bytes, bytes, () -> {});
+    assertThat(holder.acquire()).isTrue();
+    assertThat(timedOut.acquire()).isFalse();
+
+    timedOut.fill(100);
+    timedOut.release();
+    holder.release();
+
+    assertThat(small.usedBytes()).isZero();
+    assertThat(small.waitingClaims()).isZero();
+  }
 }
