@@ -4,8 +4,6 @@ import io.distfs.server.disk.DiskArray;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.BlockId;
-import io.distfs.shared.runtime.Scheduler;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -13,7 +11,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeoutException;
 import java.util.function.IntConsumer;
 import java.util.function.ObjIntConsumer;
 
@@ -28,8 +25,8 @@ final class ReadFanOut {
    * Calls one of the two functions with the index of each block. Does not block.
    *
    * @param refused for a block that is not here, or whose disk hangs
-   * @return completes after all parts; with EAGAIN if a queue is full, or if several disks take
-   *     longer than the limit, so that a hung one keeps no block of another pinned
+   * @return completes after all parts; with EAGAIN if a queue is full, or if several disks make no
+   *     progress for too long, so that a hung one keeps no block of another pinned
    */
   static CompletableFuture<Void> run(
       DiskArray store,
@@ -55,14 +52,7 @@ final class ReadFanOut {
                               () -> disk.getValue().forEach(read::accept),
                               ticket.on(disk.getKey())))
                   .toArray(CompletableFuture<?>[]::new));
-      return byDisk.size() < 2
-          ? all
-          : Scheduler.current()
-              .orTimeout(all, Duration.ofNanos(ReadQueues.AWAITED_NANOS_MAX))
-              .exceptionallyCompose(
-                  error ->
-                      CompletableFuture.failedFuture(
-                          error instanceof TimeoutException ? busy() : error));
+      return byDisk.size() < 2 ? all : ticket.whileAwaited(all);
     } catch (RejectedExecutionException _) {
       return CompletableFuture.failedFuture(busy());
     }

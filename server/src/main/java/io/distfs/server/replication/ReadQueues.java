@@ -1,9 +1,12 @@
 package io.distfs.server.replication;
 
+import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.Responder;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
 import java.util.WeakHashMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -77,6 +80,17 @@ final class ReadQueues {
             }
             return advances;
           });
+    }
+
+    /** The same result, or EAGAIN once the client has stopped waiting for it. */
+    CompletableFuture<Void> whileAwaited(CompletableFuture<Void> reads) {
+      long leftNanos = AWAITED_NANOS_MAX - (nanoClock.getAsLong() - progressNanos);
+      if (leftNanos <= 0) {
+        return CompletableFuture.failedFuture(ReadFanOut.busy());
+      }
+      return Scheduler.current()
+          .orTimeout(reads.copy(), Duration.ofNanos(leftNanos))
+          .exceptionallyCompose(_ -> reads.isDone() ? reads : whileAwaited(reads));
     }
 
     /** A read is carried out only while its client waits: else a slow disk never recovers. */

@@ -2,6 +2,7 @@ package io.distfs.server.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.id.ServerId;
@@ -12,7 +13,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -74,5 +77,25 @@ class ReadQueuesTest {
 
     assertThat(advancesAfter(1)).isFalse();
     assertThatThrownBy(ticket::requireAwaited).hasMessageContaining("EAGAIN");
+  }
+
+  @Test
+  void readOfSeveralDisksFailsOnlyOnceItsClientStopsWaiting() {
+    AtomicLong checks = new AtomicLong();
+    ReadQueues.Ticket ticket =
+        new ReadQueues(
+                () -> {
+                  checks.incrementAndGet();
+                  return nanos.get();
+                })
+            .ticket(new Client());
+    nanos.set(ReadQueues.AWAITED_NANOS_MAX - TimeUnit.MILLISECONDS.toNanos(1));
+
+    CompletableFuture<Void> result = ticket.whileAwaited(new CompletableFuture<>());
+    await().until(() -> result.isDone() || checks.get() > 5);
+    assertThat(result).isNotDone();
+
+    nanos.set(ReadQueues.AWAITED_NANOS_MAX + 1);
+    assertThatThrownBy(result::join).hasMessageContaining("EAGAIN");
   }
 }
