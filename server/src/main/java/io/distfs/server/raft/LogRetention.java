@@ -53,7 +53,7 @@ final class LogRetention {
             log.firstWithin(bytes),
             Math.max(manager.getFirstLogIndex(), manager.getLastLogIndex() - ENTRIES_MAX));
     // Only an entry before the snapshot is committed for certain, and so keeps its term.
-    long term = index < snapshot().getIndex() ? log.termOf(index) : 0;
+    long term = index < snapshot().getIndex() ? log.termIfReadable(index) : 0;
     managerLock.lock();
     try {
       LogId newest = snapshot();

@@ -147,15 +147,7 @@ class LogStore implements LogStorage {
   @Override
   public @Nullable LogEntry getEntry(long index) {
     try {
-      byte[] content = open().read(index);
-      if (content == null) {
-        return null;
-      }
-      LogEntry entry = decoder.decode(content);
-      if (entry == null || entry.getId().getIndex() != index) {
-        throw new IOException("its content is no entry " + index + " of the Raft engine");
-      }
-      return entry;
+      return read(index);
     } catch (ClosedChannelException e) {
       throw new LogEntryCorruptedException("the Raft log " + folder + " is closed", e);
     } catch (IOException | FsException e) {
@@ -180,6 +172,18 @@ class LogStore implements LogStorage {
     return null;
   }
 
+  private @Nullable LogEntry read(long index) throws IOException {
+    byte[] content = open().read(index);
+    if (content == null) {
+      return null;
+    }
+    LogEntry entry = decoder.decode(content);
+    if (entry == null || entry.getId().getIndex() != index) {
+      throw new IOException("its content is no entry " + index + " of the Raft engine");
+    }
+    return entry;
+  }
+
   private MetadataDamage damage(long index, Exception cause) {
     return MetadataDamage.corrupt(
         "entry %d of the Raft log %s cannot be read: %s"
@@ -197,7 +201,7 @@ class LogStore implements LogStorage {
   @Override
   @Deprecated
   public long getTerm(long index) {
-    return termOf(index);
+    return termOf(getEntry(index));
   }
 
   /** See {@link WriteAheadLog#firstWithin}. */
@@ -205,9 +209,19 @@ class LogStore implements LogStorage {
     return open().firstWithin(bytes);
   }
 
-  /** 0 if there is no such entry. */
-  long termOf(long index) {
-    LogEntry entry = getEntry(index);
+  /**
+   * For an entry that a snapshot covers: 0 if it is absent or damaged. The member keeps running.
+   */
+  long termIfReadable(long index) {
+    try {
+      return termOf(read(index));
+    } catch (IOException | FsException e) {
+      LOG.warn("{}; a snapshot covers it", damage(index, e).finding());
+      return 0;
+    }
+  }
+
+  private static long termOf(@Nullable LogEntry entry) {
     return entry == null ? 0 : entry.getId().getTerm();
   }
 

@@ -164,4 +164,18 @@ class LogStoreTest {
     assertThatThrownBy(() -> log.getEntry(4)).hasMessageContaining("closed");
     assertThat(told).as("an end in order is no damage").hasSize(1);
   }
+
+  @Test
+  void damageAtTheRetentionMarkDoesNotStopTheMember() throws IOException {
+    LogStore log = new LogStore(new RaftFolder(folder).log(), true);
+    List<FsException> reported = new ArrayList<>();
+    log.onDamage(reported::add);
+    write(open(log), 5);
+    WalDamage.flip(new RaftFolder(folder).log(), 3, 5);
+
+    assertThat(log.termIfReadable(2)).isEqualTo(3);
+    assertThat(log.termIfReadable(3)).isZero();
+    assertThat(reported).isEmpty();
+    log.shutdown();
+  }
 }
