@@ -12,6 +12,8 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.handler.flush.FlushConsolidationHandler;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -28,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 final class Connector {
   private static final int CONNECT_MILLIS_MAX = 2_000;
 
+  /** Shorter than for the next attempts, so that callers soon learn of a paused server. */
+  private static final long FIRST_HANDSHAKE_MILLIS_MAX = 4_000;
+
   private final HostPort to;
   private final EventLoops loops;
   private final EventLoop loop;
@@ -38,6 +43,9 @@ final class Connector {
   private final @Nullable String from;
   private final Supplier<Remote> remotes;
   private final TlsPolicy policy;
+
+  /** Of the last attempt. Confined to the event loop. */
+  private boolean hasHandshakeTimedOut;
 
   /** What connections to other machines need. */
   record Remote(Tls tls, Predicate<KeyId> isServer) {}
@@ -189,10 +197,17 @@ final class Connector {
   }
 
   private void equipRemote(Channel channel, Remote other, Greeter.Listener listener) {
+    SslHandler tls = other.tls().handler(channel.alloc());
+    if (!hasHandshakeTimedOut) {
+      tls.setHandshakeTimeoutMillis(FIRST_HANDSHAKE_MILLIS_MAX);
+    }
+    tls.handshakeFuture()
+        .addListener(
+            done -> hasHandshakeTimedOut = done.cause() instanceof SslHandshakeTimeoutException);
     channel
         .pipeline()
         .addLast(
-            other.tls().handler(channel.alloc()),
+            tls,
             new PacedWriter(),
             new FlushConsolidationHandler(SocketOptions.FLUSHES_JOINED_MAX, true),
             new ServerKeyCheck(to, other.isServer()),

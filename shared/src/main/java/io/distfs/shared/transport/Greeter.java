@@ -82,6 +82,8 @@ final class Greeter extends ChannelInboundHandlerAdapter {
             HELLO_REQUEST_ID,
             Hello.of(identity).encode(),
             Payload.empty());
+    // A server that has just proved its key is not paused, at most busy.
+    long millis = owners == null ? Tls.HANDSHAKE_MILLIS_MAX : HELLO_MILLIS_MAX;
     var _ =
         context
             .executor()
@@ -94,12 +96,12 @@ final class Greeter extends ChannelInboundHandlerAdapter {
                             + ": no "
                             + missing
                             + " in "
-                            + HELLO_MILLIS_MAX
+                            + millis
                             + " ms";
                     end(context, new FsException(Errno.EHOSTDOWN, why, new TimeoutException()));
                   }
                 },
-                HELLO_MILLIS_MAX,
+                millis,
                 TimeUnit.MILLISECONDS);
   }
 

@@ -127,16 +127,17 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelActive(ChannelHandlerContext context) {
+    long millis = remote == null ? HELLO_MILLIS_MAX : Tls.HANDSHAKE_MILLIS_MAX;
     waitForHello =
         context
             .executor()
             .schedule(
                 () -> {
                   if (peer == null && context.channel().isActive()) {
-                    refuse(context, RejectReason.HELLO, "none within " + HELLO_MILLIS_MAX + " ms");
+                    refuse(context, RejectReason.HELLO, "none within " + millis + " ms");
                   }
                 },
-                HELLO_MILLIS_MAX,
+                millis,
                 TimeUnit.MILLISECONDS);
     context.fireChannelActive();
   }

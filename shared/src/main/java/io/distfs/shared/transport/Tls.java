@@ -19,8 +19,11 @@ import javax.net.ssl.SSLException;
  * certificate says is never looked at, so no clock stops a connection. Thread-safe.
  */
 final class Tls {
-  /** Of a machine that is busy, and loads the engine for its first connection. */
-  static final long HANDSHAKE_MILLIS_MAX = 4_000;
+  /**
+   * A server that a fleet connects to needs seconds. Giving up sooner wastes its work on the
+   * handshake, and the next attempt adds to its load.
+   */
+  static final long HANDSHAKE_MILLIS_MAX = 10_000;
 
   /** For the last words to a peer that takes nothing any more. */
   private static final long FAREWELL_MILLIS_MAX = 1_000;
