@@ -21,6 +21,9 @@ final class FleetProcess implements AutoCloseable {
                 "--enable-native-access=ALL-UNNAMED",
                 "--sun-misc-unsafe-memory-access=allow",
                 "-Dio.netty.leakDetection.level=disabled",
+                // Each client would spend 0.1 s on hashing the password of Netty's key store in
+                // memory.
+                "-Dkeystore.pkcs12.keyPbeIterationCount=1",
                 "-Dlogback.configurationFile=logback-distfs-server.xml",
                 "-cp",
                 System.getProperty("java.class.path"),

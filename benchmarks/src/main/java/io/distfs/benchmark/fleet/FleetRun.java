@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
@@ -76,12 +78,21 @@ public final class FleetRun {
         after.get(leader).term() - before.get(leader).term(),
         total.p99Nanos() / 1e6,
         after.get(leader).commands() - before.get(leader).commands(),
-        requests(after) - requests(before),
+        requestsBetween(before, after),
         after.get(leader).cpu().minus(before.get(leader).cpu()).toMillis(),
         after.get(leader).residentBytes());
   }
 
-  private static long requests(List<ServerSample> samples) {
-    return samples.stream().mapToLong(ServerSample::requests).sum();
+  private static Map<String, Long> requestsBetween(
+      List<ServerSample> before, List<ServerSample> after) {
+    Map<String, Long> counts = new TreeMap<>();
+    for (ServerSample sample : after) {
+      sample.requests().forEach((kind, count) -> counts.merge(kind, count, Long::sum));
+    }
+    for (ServerSample sample : before) {
+      sample.requests().forEach((kind, count) -> counts.merge(kind, -count, Long::sum));
+    }
+    counts.values().removeIf(count -> count == 0);
+    return counts;
   }
 }

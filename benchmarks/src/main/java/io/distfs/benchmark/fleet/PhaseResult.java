@@ -1,12 +1,13 @@
 package io.distfs.benchmark.fleet;
 
 import java.util.Locale;
+import java.util.Map;
 
 /**
  * What one phase has cost.
  *
  * @param elections the Raft terms that began
- * @param requests those that all servers received, from their peers too
+ * @param requests by kind, those that all servers received, from their peers too
  * @param leaderCpuMillis of the server that leads at the end
  * @param leaderResidentBytes at the end, without mapped files
  */
@@ -19,7 +20,7 @@ public record PhaseResult(
     long elections,
     double p99Millis,
     long commands,
-    long requests,
+    Map<String, Long> requests,
     long leaderCpuMillis,
     long leaderResidentBytes) {
   /** The titles of {@link #row}. */
@@ -45,7 +46,7 @@ public record PhaseResult(
         elections,
         p99Millis,
         commands / each,
-        requests / each,
+        requests.values().stream().mapToLong(Long::longValue).sum() / each,
         leaderCpuMillis / each,
         leaderResidentBytes >> 20);
   }

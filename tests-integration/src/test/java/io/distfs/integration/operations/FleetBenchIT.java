@@ -36,6 +36,7 @@ final class FleetBenchIT {
         .allMatch(result -> result.operations() >= 20);
     assertThat(of(results, Phase.FAILOVER).elections()).isPositive();
     assertThat(of(results, Phase.IDLE).commands()).as("commands of idle clients").isLessThan(20);
+    assertThat(of(results, Phase.IDLE).requests()).containsKey("leased_keep_alive");
     PhaseResult build = of(results, Phase.BUILD);
     assertThat(build.commands())
         .as("builds are written behind")
