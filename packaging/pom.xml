@@ -141,7 +141,7 @@
               <failOnBlacklist>true</failOnBlacklist>
               <!-- One name for the many spellings in the poms. -->
               <licenseMerges>
-                <licenseMerge>Apache-2.0|Apache 2.0|Apache License 2.0|Apache License, Version 2.0|The Apache License, Version 2.0|The Apache Software License, Version 2.0|The Apache Software License, version 2.0</licenseMerge>
+                <licenseMerge>Apache-2.0|Apache 2|Apache 2.0|Apache License 2.0|Apache License, Version 2.0|The Apache License, Version 2.0|The Apache Software License, Version 2.0|The Apache Software License, version 2.0</licenseMerge>
                 <licenseMerge>MIT|MIT License|MIT license|The MIT License (MIT)</licenseMerge>
                 <licenseMerge>EPL-2.0|Eclipse Public License - v 2.0</licenseMerge>
               </licenseMerges>
