@@ -1,6 +1,5 @@
 package io.distfs.shared.sizing;
 
-
 /**
  * The sizes of pools, caches and connections, as a pure function of the resources of a process. No
  * size falls below that of {@link #SMALL}, or shrinks with more resources. {@link Hardware#sizes}

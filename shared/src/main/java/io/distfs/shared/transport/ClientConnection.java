@@ -158,8 +158,8 @@ final class ClientConnection implements Greeter.Listener {
       return new FsException(Errno.ETIMEDOUT, call.kind() + " to " + to + ": no time left");
     }
     if (message.flow().isForwarded()) {
-      return null; // bounded by the budget that admitted it; a refusal would cost the block a
-                   // replica
+      // Bounded by the budget that admitted it. A refusal would cost the block a replica.
+      return null;
     }
     if (callsInFlight.get() >= CALLS_MAX) {
       return new FsException(Errno.EAGAIN, CALLS_MAX + " calls in flight to " + this);

@@ -1,6 +1,5 @@
 package io.distfs.server.block.format;
 
-
 /**
  * How a block file was left. Immutable.
  *

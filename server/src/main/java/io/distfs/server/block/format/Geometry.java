@@ -1,6 +1,5 @@
 package io.distfs.server.block.format;
 
-
 /**
  * Where the parts of one block file lie; a function of its size and its unit. Immutable.
  *
