@@ -114,7 +114,7 @@ final class TroublesMain {
 
   /**
    * The kernel answers these without its mount, until that runs again:
-   * docs/reference/known-issues.md.
+   * docs/guide/consistency.md#stale-reads.
    */
   private static boolean isOfPages(Event look, Span span) {
     return look.call().equals("read " + VICTIM)

@@ -13,7 +13,7 @@ final class AttributeCalls {
   private static final List<Integer> MASKS = List.of(0, 0, 022, 077, 0777);
 
   // Not both -1: such a chown reaches no FUSE daemon as what it is
-  // (docs/reference/known-issues.md).
+  // (docs/reference/posix.md#attributes).
   private static final List<List<Integer>> OWNERS =
       List.of(
           List.of(0, 0),

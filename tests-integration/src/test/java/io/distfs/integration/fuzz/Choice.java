@@ -26,7 +26,7 @@ record Choice(List<Operation> operations, List<Integer> modes) {
   private static final List<Integer> MODES =
       List.of(0777, 0777, 0755, 0700, 0644, 0666, 01777, 0, 0070, 0604, 02777, 02755, 04755, 06777);
 
-  /** What libfuse 2 cannot carry; each is in docs/reference/known-issues.md, with the reason. */
+  /** What libfuse 2 cannot carry; each is in docs/reference/posix.md. */
   private static final Set<Operation> NOT_OF_JNR =
       EnumSet.of(
           // Protocol 7.19: rename carries no flags.
@@ -81,7 +81,7 @@ record Choice(List<Operation> operations, List<Integer> modes) {
     return new Choice(
         operations.stream()
             // The last close frees locks a little after it returned
-            // (docs/reference/known-issues.md).
+            // (docs/reference/posix.md#locks).
             .filter(each -> !each.isLock())
             // Each stays in its own folder, and what only one can make is the same whoever does.
             .filter(each -> each != FORK && each != CHDIR && each != UMASK)

@@ -41,7 +41,7 @@ class MountFuzzIT {
     try (LoopDevice ext4 = LoopDevice.ext4(folder.resolve("ext4"), MEBIBYTES);
         TestMount mount = TestMount.embedded(folder, "--adapter", adapter, "-o", "noatime")) {
       // What the page cache answers moves no time of access on DistFS
-      // (docs/reference/known-issues.md).
+      // (docs/reference/posix.md#attributes).
       ext4.remountWith("noatime");
       return OwnThread.run(
           () ->

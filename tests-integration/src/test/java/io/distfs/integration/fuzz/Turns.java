@@ -43,7 +43,7 @@ final class Turns implements Play {
   }
 
   // The kernel tells a FUSE daemon of the last close some time after it
-  // (docs/reference/known-issues.md).
+  // (docs/reference/posix.md#locks).
   private static String afterRelease(World subject, Step step, String want) {
     long end = System.nanoTime() + RELEASE_MAX.toNanos();
     String have;

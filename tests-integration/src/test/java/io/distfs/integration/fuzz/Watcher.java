@@ -86,7 +86,7 @@ final class Watcher implements AutoCloseable {
     return looks;
   }
 
-  // Written data gets its time of change when it is flushed (docs/reference/known-issues.md):
+  // Written data gets its time of change when it is flushed (docs/reference/posix.md#timestamps):
   // flushed now,
   // and asked for past the kernel's cache, it does not move by itself any more.
   private static void settle(String place, boolean follow) {

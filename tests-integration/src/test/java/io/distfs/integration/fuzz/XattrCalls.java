@@ -62,7 +62,7 @@ final class XattrCalls {
   }
 
   // In the order of tags and ids: others are each filesystem's own
-  // (docs/reference/known-issues.md). The
+  // (docs/reference/posix.md). The
   // bits of the number say which entries there are, so that some lists lack what they need.
   private static byte[] list(int number) {
     ByteBuffer list = ByteBuffer.allocate(4 + 6 * 8).order(ByteOrder.LITTLE_ENDIAN);
