@@ -29,10 +29,15 @@ await_death() {
   return 1
 }
 
-# Ends this process once a successor serves, since that has a keeper of its own.
+# Ends this process once a successor serves, since that has a keeper of its own. A start may fail for a while, as when
+# memory is short or a package is being replaced. Programs block meanwhile, so the pauses add up to only two minutes.
 restart() {
-  local line status
-  for _ in 1 2 3 4 5; do
+  local pause line status has_ended=
+  for pause in 0 0.2 1 2 4 8 15 15 15 15 15 15 15; do
+    if [[ $pause != 0 ]]; then
+      sleep "$pause"
+      [[ $restarts == ALWAYS ]] || is_stuck || exit # the supervisor sees the daemon's exit
+    fi
     exec 7< <(
       trap - INT QUIT TERM
       unset NOTIFY_SOCKET
@@ -44,6 +49,7 @@ restart() {
     until ((status)); do
       IFS= read -rt 120 line <&7 || status=$?
       [[ $line != distfs-mount-is-ready ]] || exit
+      [[ $line != distfs-mount-has-ended ]] || has_ended=yes
     done
     if ((status > 128)); then # it may be waiting for a file on this very mount
       kill -KILL $!
@@ -51,7 +57,8 @@ restart() {
       exit
     fi
     wait $!
-    (($? == 128 + 9)) || return # any other failure would repeat itself
+    case $? in 0 | 35 | 36 | 130 | 143) return ;; esac # unmounted, refused, or told to stop
+    [[ -z $has_ended ]] || return
   done
 }
 

@@ -10,6 +10,8 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Who looks after the users of a mount that is killed. */
 class KillWatchTest {
@@ -62,6 +64,31 @@ class KillWatchTest {
       awaitEnd(watch);
       assertThat(killed.waitFor(SECONDS_MAX, TimeUnit.SECONDS)).isTrue();
       assertThat(abort).isEmptyFile();
+    } finally {
+      killed.destroyForcibly();
+      SystemCalls.close(descriptor);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"distfs-mount-is-ready", "distfs-mount-has-ended"})
+  void failedStartsAreRepeatedUntilOneIsFinal(String lastWord) throws Exception {
+    Path starts = folder.resolve("starts");
+    Process killed = new ProcessBuilder("python3", "-c", HALF_GONE).start();
+    int descriptor = SystemCalls.open(Path.of("/dev/null"));
+    String script =
+        "printf x >>$0; if [ $(cat $0) = xxx ]; then kill -KILL %d; echo %s; fi; exit 2"
+            .formatted(killed.pid(), lastWord);
+    var plan =
+        new KillWatch.Plan(
+            KillWatch.Restarts.ALWAYS,
+            List.of("sh", "-c", script, starts.toString()),
+            List.of(descriptor, descriptor),
+            null,
+            List.of());
+    try (KillWatch watch = KillWatch.watch(killed.pid(), null, plan)) {
+      awaitEnd(watch);
+      assertThat(starts).hasContent("xxx");
     } finally {
       killed.destroyForcibly();
       SystemCalls.close(descriptor);
