@@ -45,6 +45,23 @@ given_settings() { # ARGUMENT...
   printf '%s\n' "$options"
 }
 
+# If a keeper has passed the state of a dead daemon, sets `recorded_sizes` and DISTFS_JAVA_OPTS to what
+# that daemon ran with; otherwise fails. The offsets are those of MountState.java and SettingsArea.java.
+read_recorded_settings() {
+  local names=:${LISTEN_FDNAMES-}: before state incarnation copy writer
+  [[ ${LISTEN_PID-} == "$$" && $names == *:state:* ]] || return 1
+  before=${names%%:state:*}
+  before=${before//[^:]/}
+  state=/proc/self/fd/$((3 + ${#before}))
+  read -r incarnation < <(od -An -td8 -j16 -N8 "$state") || return 1
+  read -r copy writer < <(od -An -td8 -j128 -N16 "$state") || return 1
+  ((copy > 0 && writer >= incarnation)) || return 1
+  export DISTFS_JAVA_OPTS
+  # shellcheck disable=SC2034 # for distfs-mount
+  { read -r recorded_sizes && read -r DISTFS_JAVA_OPTS; } \
+    < <(dd "if=$state" bs=1M skip=$((1023 + copy)) count=1 2>/dev/null | head -n 2)
+}
+
 # Prints the last size that such settings give a key; fails if that is none.
 size_setting() { # SETTINGS KEY
   local pattern=$'.*[\n,{] *["\']?'$2$'["\']? *[:=][ \n"\']*([^]\n,}"\']*)'

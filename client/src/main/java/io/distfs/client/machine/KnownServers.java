@@ -37,6 +37,7 @@ public final class KnownServers {
 
   private final Path file;
   private volatile Map<String, List<Server>> clusters;
+  private volatile Runnable onChange = () -> {};
 
   /**
    * A server as the file has it.
@@ -50,7 +51,7 @@ public final class KnownServers {
   /** The file: servers by their cluster. */
   record Content(Map<String, List<Server>> clusters) {}
 
-  private KnownServers(Path file, Map<String, List<Server>> clusters) {
+  KnownServers(Path file, Map<String, List<Server>> clusters) {
     this.file = file;
     this.clusters = clusters;
   }
@@ -66,6 +67,14 @@ public final class KnownServers {
 
   private static Map<String, List<Server>> read(Path file) {
     return Files.exists(file) ? JsonFile.read(file, Content.class).clusters() : Map.of();
+  }
+
+  Map<String, List<Server>> clusters() {
+    return clusters;
+  }
+
+  void onChange(Runnable listener) {
+    onChange = listener;
   }
 
   /** Whether this machine knows no server at all. */
@@ -110,6 +119,8 @@ public final class KnownServers {
           });
     } catch (IOException e) {
       throw new FsException(Errno.EIO, "cannot write " + file + ": " + e, e);
+    } finally {
+      onChange.run();
     }
   }
 

@@ -78,6 +78,7 @@ public final class Machine {
   private long triedNanos;
 
   private volatile @Nullable NodeKey key;
+  private volatile Runnable onKeyLoaded = () -> {};
 
   /** Whether a thread sees to it that this machine comes in, or has done so. */
   private final AtomicBoolean preparing = new AtomicBoolean();
@@ -99,8 +100,18 @@ public final class Machine {
    * @param serverUser whose servers on this machine are believed, besides root's and one's own
    */
   public Machine(Path file, List<HostPort> servers, String serverUser) {
+    this(file, servers, serverUser, KnownServers.load(serversBeside(file)), null);
+  }
+
+  Machine(
+      Path file,
+      List<HostPort> servers,
+      String serverUser,
+      KnownServers known,
+      @Nullable NodeKey key) {
     this.file = file;
-    this.known = KnownServers.load(serversBeside(file));
+    this.known = known;
+    this.key = key;
     this.servers = List.copyOf(servers);
     this.serverUser = serverUser;
     this.seeds =
@@ -177,8 +188,22 @@ public final class Machine {
     if (there == null) {
       there = NodeKey.loadOrMake(file);
       key = there;
+      onKeyLoaded.run();
     }
     return there;
+  }
+
+  @Nullable NodeKey loadedKey() {
+    return key;
+  }
+
+  private boolean hasKey() {
+    return key != null || Files.isReadable(file);
+  }
+
+  void onChange(Runnable listener) {
+    onKeyLoaded = listener;
+    known.onChange(listener);
   }
 
   /** Whom it believes. */
@@ -198,7 +223,7 @@ public final class Machine {
    * @throws FsException EACCES without a key, with what to do
    */
   public ClientTls tls() {
-    if (!comesInHere() && !Files.isReadable(file)) {
+    if (!comesInHere() && !hasKey()) {
       throw new FsException(
           Errno.EACCES,
           "a key is needed for a remote server; run 'distfs token mount' on a server,"
@@ -257,7 +282,7 @@ public final class Machine {
     for (int i = 0; i < TRIES_MAX && !comesInHere() && !isClosed(); i++) {
       LockSupport.parkNanos(AGAIN_NANOS);
     }
-    if (isNeeded && !comesInHere() && !Files.isReadable(file)) {
+    if (isNeeded && !comesInHere() && !hasKey()) {
       LOG.warn("this mount cannot fail over to remote servers: {}", NO_KEY);
     }
   }

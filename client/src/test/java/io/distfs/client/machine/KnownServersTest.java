@@ -8,8 +8,13 @@ import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.key.KeyId;
+import io.distfs.shared.key.NodeKey;
 import io.distfs.shared.key.Token;
 import io.distfs.shared.message.KeyedServer;
+import io.distfs.shared.wire.WireReader;
+import io.distfs.shared.wire.WireWriter;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,6 +42,29 @@ class KnownServersTest {
         new ServerId(id),
         HostPort.parse(host),
         new KeyId(Token.sha256(ByteString.of("key " + id))));
+  }
+
+  @Test
+  void snapshotFollowsAMachineAndRestoresItWithoutItsFiles() throws IOException {
+    Path file = folder.resolve("key.p12");
+    Machine machine = new Machine(file, List.of(), "root");
+    List<MachineSnapshot> snapshots = new ArrayList<>();
+    MachineSnapshot.onChange(machine, () -> snapshots.add(MachineSnapshot.of(machine)));
+    NodeKey key = machine.key();
+    machine.known().learn(ONE, List.of(server(1, "a")));
+    assertThat(snapshots).hasSize(2);
+    WireWriter out = new WireWriter();
+    snapshots.getLast().write(out);
+    Files.delete(file);
+    Files.writeString(Machine.serversBeside(file), "broken");
+
+    Machine restored =
+        MachineSnapshot.read(new WireReader("snapshot", out.toBuffer()))
+            .restore(file, List.of(), "root");
+
+    assertThat(restored.tls()).isNotNull();
+    assertThat(restored.key()).isEqualTo(key);
+    assertThat(restored.known().isServer(server(1, "a").key())).isTrue();
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.distfs.mount.assembly;
 import io.distfs.client.access.AccessTimePolicy;
 import io.distfs.client.journal.StateJournal;
 import io.distfs.client.machine.Machine;
+import io.distfs.client.machine.MachineSnapshot;
 import io.distfs.client.trace.ClientProbe;
 import io.distfs.client.vfs.AccessLoggedVfs;
 import io.distfs.client.vfs.ClientSettings;
@@ -52,6 +53,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -81,6 +83,7 @@ public final class MountAssembly {
       MountSettings settings,
       @Nullable Machine machine,
       Supervision supervision,
+      SettingsRecorder recorder,
       Consumer<String> onWait) {
     DirectMemory.requireRoomFor(settings.config());
     Sizes sizes = Hardware.sizes();
@@ -98,6 +101,7 @@ public final class MountAssembly {
                 settings.mountPoint(), supervision, settings.config().get(MountKeys.WAIT))
             : null;
     if (predecessor != null) {
+      recorder.recordIn(predecessor.state());
       return SuccessorAssembly.start(predecessor, settings, machine, supervision);
     }
     Path point = MountPoint.prepare(settings.mountPoint(), settings.options().nonEmpty()).path();
@@ -107,6 +111,9 @@ public final class MountAssembly {
       List<HostPort> servers = settings.config().get(MountKeys.SERVERS);
       MountState state =
           settings.config().get(MountKeys.ADAPTER) == AdapterKind.DIRECT ? createState() : null;
+      if (state != null) {
+        recorder.recordIn(state);
+      }
       StateJournal journal = state == null ? StateJournal.NONE : state.records();
       MountSettings effective = settings;
       ResumableClient client =
@@ -334,20 +341,29 @@ public final class MountAssembly {
   }
 
   /** What servers on other machines know this one by; null where the only one is in here. */
-  public static @Nullable Machine machine(MountSettings settings) {
+  public static @Nullable Machine machine(
+      MountSettings settings, @Nullable MachineSnapshot recorded) {
+    if (settings.embedded() != null) {
+      return null;
+    }
     Config config = settings.config();
-    return settings.embedded() == null
-        ? new Machine(
-            config.get(MountKeys.KEY).orElseGet(Machine::usualKey),
-            config.get(MountKeys.SERVERS),
-            config.get(MountKeys.SERVER_USER))
-        : null;
+    Path key = config.get(MountKeys.KEY).orElseGet(Machine::usualKey);
+    List<HostPort> servers = config.get(MountKeys.SERVERS);
+    String user = config.get(MountKeys.SERVER_USER);
+    return recorded == null
+        ? new Machine(key, servers, user)
+        : recorded.restore(key, servers, user);
   }
 
   static ClientSettings clientSettings(MountSettings settings, List<HostPort> servers, Path point) {
     Config config = settings.config();
     List<String> options = settings.options().forFuse();
     boolean waits = options.contains("sync") || options.contains("dirsync");
+    Optional<Path> rescue =
+        config
+            .get(MountKeys.RESCUE_DIRECTORY)
+            .filter(
+                directory -> !settings.origin().isRecovered() || !Files.isRegularFile(directory));
     return new ClientSettings(
             servers,
             Machine.hostName() + ":" + point,
@@ -361,9 +377,7 @@ public final class MountAssembly {
             config.get(MountKeys.LOCAL_READS),
             config.get(MountKeys.SERVER_USER))
         .withWriteBehind(!waits && config.get(MountKeys.WRITE_BEHIND))
-        .withRescueDirectories(
-            RescueDirectories.of(
-                config.get(MountKeys.RESCUE_DIRECTORY), point, Unmounter.isRoot()));
+        .withRescueDirectories(RescueDirectories.of(rescue, point, Unmounter.isRoot()));
   }
 
   private static AccessTimePolicy accessTimes(MountSettings settings) {

@@ -48,7 +48,11 @@ final class SuccessorAssembly {
     MountIdentity identity = state.identity();
     MountSettings settings = identity.hasReadOnlyKey() ? given.readOnly() : given;
     Config config = settings.config();
-    HttpSettings http = orRefuse(() -> check(identity, settings));
+    // Recovered settings have passed the check. HTTP starts once its files are usable again.
+    HttpSettings http =
+        settings.origin().isRecovered()
+            ? settings.http(config)
+            : orRefuse(() -> check(identity, settings));
     List<HostPort> servers = config.get(MountKeys.SERVERS);
     ResumableClient client =
         ResumableClient.successor(

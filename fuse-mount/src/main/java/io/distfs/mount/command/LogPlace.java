@@ -61,6 +61,15 @@ record LogPlace(@Nullable Path file, boolean isChosen) {
     }
   }
 
+  /** As {@link #open}, but never fails, and avoids the mount, which has no daemon yet. */
+  void openForRecovery(Path mountPoint) {
+    if (file != null && file.startsWith(mountPoint)) {
+      System.err.println("distfs-mount: " + file + " is on the mount; " + another(file));
+    } else {
+      new LogPlace(file, false).open();
+    }
+  }
+
   private static String another(Path unwritable) {
     try {
       MountLogging.toJournal("distfs-mount");

@@ -7,6 +7,7 @@ import io.distfs.mount.config.MountSettings;
 import io.distfs.mount.option.MountOptions;
 import io.distfs.mount.point.MountPoint;
 import io.distfs.mount.point.Unmounter;
+import io.distfs.mount.state.RecordedSettings;
 import io.distfs.mount.takeover.Invocation;
 import io.distfs.mount.takeover.RunningDaemon;
 import io.distfs.shared.cluster.HostPort;
@@ -170,9 +171,10 @@ final class MountCommand implements Callable<Integer> {
     if (upgrade || all) {
       return upgrade();
     }
+    RecordedSettings recorded = invocation.recordedSettings();
     MountSettings settings;
     try {
-      settings = settings();
+      settings = recorded == null ? settings() : recovered(recorded);
     } catch (FsException e) {
       MountMain.complain(MountMain.words(e), invocation);
       return ExitCodes.USAGE; // whatever is wrong with what was given, a missing file too
@@ -182,7 +184,7 @@ final class MountCommand implements Callable<Integer> {
       return ExitCodes.OK;
     }
     TokenSource tokens = new TokenSource(tokenFile == null ? null : tokenPath(tokenFile));
-    Machine machine = MountAssembly.machine(settings);
+    Machine machine = MountAssembly.machine(settings, recorded == null ? null : recorded.machine());
     // The machine of an existing mount is known, and its successor must not wait for servers.
     boolean continues =
         invocation.isSuccessor()
@@ -286,6 +288,20 @@ final class MountCommand implements Callable<Integer> {
           Errno.EINVAL, "--embedded runs its own server; leave out --servers " + servers);
     }
     Config values = MountKeys.SCHEMA.load(config == null ? null : absolute(config), given);
+    return settingsOf(values, mountOptions, new MountSettings.Origin(options, false));
+  }
+
+  private MountSettings recovered(RecordedSettings recorded) {
+    Map<String, String> values = new LinkedHashMap<>(recorded.values());
+    values.keySet().retainAll(MountKeys.names()); // a later version may have recorded them
+    return settingsOf(
+        MountKeys.SCHEMA.load(null, values),
+        MountOptions.parse(recorded.options(), MountKeys.names(), Unmounter.isRoot()),
+        new MountSettings.Origin(recorded.options(), true));
+  }
+
+  private MountSettings settingsOf(
+      Config values, MountOptions mountOptions, MountSettings.Origin origin) {
     return new MountSettings(
         point(),
         values,
@@ -295,7 +311,8 @@ final class MountCommand implements Callable<Integer> {
             ? null
             : new MountSettings.Embedded(absolute(embedded), HostPort.parse(listen)),
         pidFile == null ? null : absolute(pidFile),
-        accessLog == null ? null : absolute(accessLog));
+        accessLog == null ? null : absolute(accessLog),
+        origin);
   }
 
   private LogPlace log(MountSettings settings) {

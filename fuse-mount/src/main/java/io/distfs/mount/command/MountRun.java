@@ -5,10 +5,12 @@ import io.distfs.client.vfs.AccessLoggedVfs;
 import io.distfs.mount.adapter.RequestPriority;
 import io.distfs.mount.assembly.MountAssembly;
 import io.distfs.mount.assembly.RunningMount;
+import io.distfs.mount.assembly.SettingsRecorder;
 import io.distfs.mount.config.MountKeys;
 import io.distfs.mount.config.MountSettings;
 import io.distfs.mount.logging.MountLogging;
 import io.distfs.mount.point.KernelTimeouts;
+import io.distfs.mount.point.OomScore;
 import io.distfs.mount.point.ProcessSession;
 import io.distfs.mount.takeover.Invocation;
 import io.distfs.mount.takeover.Supervision;
@@ -46,6 +48,7 @@ final class MountRun {
   private final Supplier<Config> reader;
   private final LogPlace log;
   private final Invocation invocation;
+  private final SettingsRecorder recorder;
 
   /**
    * @param machine what servers on other machines know this one by; null where all are here
@@ -62,6 +65,7 @@ final class MountRun {
     this.machine = machine;
     this.reader = reader;
     this.log = log;
+    this.recorder = new SettingsRecorder(settings, machine);
   }
 
   /** Mounts and stays until unmounted; the exit code. */
@@ -79,13 +83,18 @@ final class MountRun {
   }
 
   private int untilUnmounted(boolean inForeground, String next) throws InterruptedException {
-    log.open();
+    if (settings.origin().isRecovered()) {
+      log.openForRecovery(settings.mountPoint());
+    } else {
+      log.open();
+    }
     level(settings.config());
+    OomScore.lower();
     CompletableFuture<RunningMount> starting = new CompletableFuture<>();
     Hangup.answer(
         new Reload(settings.config(), reader, MountKeys.LIVE, config -> reload(config, starting)));
     if (settings.accessLog() != null) {
-      MountLogging.accessToFile(AccessLoggedVfs.LOGGER_NAME, settings.accessLog());
+      openAccessLog(settings.accessLog());
     }
     ServiceManager manager = ServiceManager.ofEnvironment();
     Runtime.getRuntime()
@@ -118,11 +127,23 @@ final class MountRun {
     return exitCode(mount, unsaved);
   }
 
+  private void openAccessLog(Path file) {
+    try {
+      MountLogging.accessToFile(AccessLoggedVfs.LOGGER_NAME, file);
+    } catch (FsException e) {
+      if (!settings.origin().isRecovered()) {
+        throw e;
+      }
+      LOG.warn("recovering without the access log: {}", e.detail());
+    }
+  }
+
   private void reload(Config config, Future<RunningMount> mount) {
     if (mount.state() == Future.State.SUCCESS) {
       mount.resultNow().monitoring().reload(config.get(MountKeys.SLOW_CALL), settings.http(config));
     }
     level(config);
+    recorder.reloaded(config);
   }
 
   private static void level(Config config) {
@@ -134,7 +155,7 @@ final class MountRun {
     RunningMount mount;
     try {
       Path made = MountAssembly.newFilesystem(settings);
-      mount = MountAssembly.start(settings, machine, supervision, this::sayWaiting);
+      mount = MountAssembly.start(settings, machine, supervision, recorder, this::sayWaiting);
       if (log.file() != null && made != null) {
         // Not in the log alone: whoever expects data there has to see that its disk is not mounted.
         System.err.println(

@@ -6,6 +6,7 @@ import io.distfs.shared.config.Config;
 import io.distfs.shared.http.HttpKeys;
 import io.distfs.shared.http.HttpSettings;
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +27,16 @@ public record MountSettings(
     @Nullable String source,
     @Nullable Embedded embedded,
     @Nullable Path pidFile,
-    @Nullable Path accessLog) {
+    @Nullable Path accessLog,
+    Origin origin) {
+  /**
+   * Where the settings come from.
+   *
+   * @param options the arguments of {@code -o}
+   * @param isRecovered whether a dead daemon recorded them. Programs are then waiting on the mount,
+   *     so a file that has become unusable must not fail the start.
+   */
+  public record Origin(List<String> options, boolean isRecovered) {}
 
   /**
    * A server within the mount's process.
@@ -44,6 +54,6 @@ public record MountSettings(
   /** The same with {@code -o ro}. */
   public MountSettings readOnly() {
     return new MountSettings(
-        mountPoint, config, options.readOnly(), source, embedded, pidFile, accessLog);
+        mountPoint, config, options.readOnly(), source, embedded, pidFile, accessLog, origin);
   }
 }

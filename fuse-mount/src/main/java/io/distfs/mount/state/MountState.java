@@ -2,6 +2,7 @@ package io.distfs.mount.state;
 
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.mount.point.SystemCalls;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -17,6 +18,8 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The sparse memfd that passes from daemon to daemon with the FUSE device. Only its owner writes
@@ -24,9 +27,11 @@ import java.time.Duration;
  *
  * <pre>
  *        0  format | owner | incarnation | ended | the last dead owner | the times of the last deaths
+ *      128  which copy of the settings is valid, and for which incarnation
  *      256  the mount's identity
  *   32 KiB  the beginning of each worker's last request
  *   64 KiB  records
+ *    1 GiB  two copies of the settings, beyond what older versions map
  * </pre>
  */
 public final class MountState {
@@ -41,6 +46,7 @@ public final class MountState {
   private static final long ENDED = 24;
   private static final long LAST_DEAD = 32;
   private static final long DEATHS = 40;
+  private static final long SETTINGS = 128;
   private static final long IDENTITY = 256;
   private static final long REQUESTS = 32 << 10;
   private static final long RECORDS = 64 << 10;
@@ -57,6 +63,13 @@ public final class MountState {
   private final MemorySegment memory;
   private final RecordSlots records;
   private final ProcessIdentity self = ProcessIdentity.own();
+  private final SettingsArea settings;
+
+  /** Keeps a write of the settings from overlapping a change of the owner. */
+  private final ReentrantLock lock = new ReentrantLock();
+
+  @GuardedBy("lock")
+  private @Nullable MemorySegment ownSettings;
 
   private MountState(int descriptor) {
     this.descriptor = descriptor;
@@ -68,11 +81,14 @@ public final class MountState {
       if (file.size() < BYTES) {
         throw new FsException(Errno.EBADMSG, "the mount state has only " + file.size() + " bytes");
       }
-      memory = file.map(FileChannel.MapMode.READ_WRITE, 0, BYTES, Arena.ofAuto());
+      // Mapping extends the file by the settings.
+      memory =
+          file.map(FileChannel.MapMode.READ_WRITE, 0, BYTES + SettingsArea.BYTES, Arena.ofAuto());
     } catch (IOException e) {
       throw new FsException(Errno.EIO, "the mount state cannot be mapped: " + Reasons.of(e), e);
     }
-    records = new RecordSlots(memory.asSlice(RECORDS).asByteBuffer());
+    records = new RecordSlots(memory.asSlice(RECORDS, BYTES - RECORDS).asByteBuffer());
+    settings = new SettingsArea(memory.asSlice(SETTINGS), memory.asSlice(BYTES));
   }
 
   /** An empty state that this process owns. */
@@ -132,6 +148,29 @@ public final class MountState {
     return memory.asSlice(IDENTITY, REQUESTS - IDENTITY).asByteBuffer();
   }
 
+  /** What the last daemon ran with; null if it has not recorded that. */
+  public @Nullable RecordedSettings settings() {
+    return settings.read(memory.get(JAVA_LONG, INCARNATION));
+  }
+
+  /** Records this process's settings: now if it is the owner, otherwise when it becomes that. */
+  public void recordSettings(RecordedSettings current) {
+    lock.lock();
+    try {
+      ownSettings = SettingsArea.encode(current);
+      writeSettings(memory.get(JAVA_LONG, INCARNATION));
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @GuardedBy("lock")
+  private void writeSettings(long incarnation) {
+    if (ownSettings != null && owner().equals(self)) {
+      settings.write(ownSettings, incarnation);
+    }
+  }
+
   public ProcessIdentity owner() {
     return new ProcessIdentity((long) WORD.getVolatile(memory, OWNER));
   }
@@ -147,8 +186,13 @@ public final class MountState {
    * The commit of a take-over. False, with nothing done, if a record has changed since that count.
    */
   public boolean handTo(ProcessIdentity successor, long expectedChanges) {
-    return records.endWriting(expectedChanges)
-        && WORD.compareAndSet(memory, OWNER, self.word(), successor.word());
+    lock.lock();
+    try {
+      return records.endWriting(expectedChanges)
+          && WORD.compareAndSet(memory, OWNER, self.word(), successor.word());
+    } finally {
+      lock.unlock();
+    }
   }
 
   /** The incarnation of whichever daemon comes next. */
@@ -158,7 +202,13 @@ public final class MountState {
 
   /** This process has become the owner, and writes from now on. */
   public void begin(long incarnation) {
-    WORD.setVolatile(memory, INCARNATION, incarnation);
+    lock.lock();
+    try {
+      writeSettings(incarnation); // first, or a crash in between would find them outdated
+      WORD.setVolatile(memory, INCARNATION, incarnation);
+    } finally {
+      lock.unlock();
+    }
     records.beginWriting();
   }
 

@@ -65,6 +65,7 @@ record DeadPredecessor(int device, MountState state, ProcessIdentity owner) impl
       store.drop(descriptors);
     }
     descriptors.close();
+    supervision.invocation().reportEnd();
   }
 
   @Override

@@ -3,12 +3,16 @@ package io.distfs.mount.takeover;
 import io.distfs.mount.point.ChildProcess;
 import io.distfs.mount.point.DescriptorSocket;
 import io.distfs.mount.point.SystemCalls;
+import io.distfs.mount.state.MountState;
+import io.distfs.mount.state.RecordedSettings;
+import io.distfs.shared.error.FsException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * How this process was started: its arguments, and the descriptors of sd_listen_fds(3).
@@ -62,6 +66,25 @@ public final class Invocation {
   public void reportFailure(String cause) {
     if (predecessor != null) {
       predecessor.sendIfConnected(Message.refusal(cause));
+    }
+  }
+
+  /** What the dead daemon ran with, if its keeper has started this process; otherwise null. */
+  public @Nullable RecordedSettings recordedSettings() {
+    Descriptors kept = descriptors();
+    try {
+      return kept == null ? null : MountState.open(kept.state()).settings();
+    } catch (FsException e) {
+      LoggerFactory.getLogger(Invocation.class)
+          .warn("the recorded settings are unreadable; using the files: {}", e.detail());
+      return null;
+    }
+  }
+
+  /** Tells the watchdog, if one has started this process, that no further attempt can succeed. */
+  void reportEnd() {
+    if (isByWatchdog()) {
+      System.out.println("distfs-mount-has-ended");
     }
   }
 

@@ -81,7 +81,7 @@ public final class Supervision {
         store == null && !inForeground ? KillWatch.Restarts.ALWAYS : KillWatch.Restarts.IF_STUCK,
         invocation.successorCommand(launcher),
         descriptors.list(),
-        log,
+        log == null || log.startsWith(point) ? null : log,
         List.of("PATH=" + pathOutsideMount()));
   }
 

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distfs.client.journal.StateRecord;
+import io.distfs.client.machine.KnownServers;
+import io.distfs.client.machine.MachineSnapshot;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.FileLock;
@@ -11,6 +13,7 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.DelegationChange;
 import io.distfs.shared.wire.WireReader;
+import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.HashMap;
@@ -168,6 +171,46 @@ class MountStateTest {
         .containsExactly(true, false);
     assertThatThrownBy(() -> MountState.open(state.descriptor()))
         .hasMessageContaining("has format 0000");
+  }
+
+  private static RecordedSettings settings(String value) {
+    return new RecordedSettings(
+        "s",
+        "j",
+        List.of("ro"),
+        Map.of("k", value),
+        new MachineSnapshot(null, Map.of("c", List.of(new KnownServers.Server("a", "b")))));
+  }
+
+  @Test
+  void settingsKeepTheirFormat() {
+    String sample = "730a 6a0a 0100 0200726f 0100 01006b 010076 00 0100 010063 0100 010061 010062";
+    byte[] bytes = HexFormat.of().parseHex(sample.replace(" ", ""));
+    assertThat(RecordedSettings.read(new WireReader("sample", ByteBuffer.wrap(bytes))))
+        .isEqualTo(settings("v"));
+  }
+
+  @Test
+  void aSuccessorsSettingsCountOnlyOnceItIsTheOwner() {
+    MountState state = MountState.create();
+    assertThat(state.settings()).isNull();
+    state.recordSettings(settings("old"));
+    assertThat(state.handTo(ProcessIdentity.NONE, state.records().changes())).isTrue();
+    state.recordSettings(settings("new"));
+    assertThat(state.settings()).isEqualTo(settings("old"));
+    assertThat(state.seize(ProcessIdentity.NONE)).isTrue();
+    state.begin(state.nextIncarnation());
+    assertThat(state.settings()).isEqualTo(settings("new"));
+  }
+
+  @Test
+  void aDaemonThatRecordsNoSettingsOutdatesThoseOfItsPredecessor() {
+    var area =
+        new SettingsArea(
+            Arena.ofAuto().allocate(16, 8), Arena.ofAuto().allocate(SettingsArea.BYTES));
+    area.write(SettingsArea.encode(settings("v")), 3);
+    assertThat(area.read(3)).isEqualTo(settings("v"));
+    assertThat(area.read(4)).isNull();
   }
 
   @Test

@@ -49,6 +49,12 @@ public final class Config {
     return given.containsKey(key.name());
   }
 
+  /** The keys that were given, in the form that {@link ConfigSchema#load} takes. */
+  public Map<String, String> givenValues() {
+    return given.entrySet().stream()
+        .collect(Collectors.toMap(Map.Entry::getKey, entry -> entry.getValue().text()));
+  }
+
   /** The keys that were given, as lines of {@code key: value}. */
   public String givenText() {
     return given.entrySet().stream()

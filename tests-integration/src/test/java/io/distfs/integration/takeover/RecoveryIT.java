@@ -85,6 +85,27 @@ final class RecoveryIT {
     }
   }
 
+  @Test
+  void recoveryUsesTheSettingsOfTheLastUpgradeAndIgnoresLaterEdits() throws IOException {
+    try (KeptMount kept = KeptMount.of(cluster, folder, "")) {
+      kept.run(
+          """
+          echo text >$M/edited
+          exec 7<$M/edited
+          sizes() { grep -o 'sized for.*' $D/mount.log | tail -n 1; }
+          first=$(sizes)
+          printf 'memory: 1200MiB\\nblock-cache: 3GiB\\n' >$D/mount.yaml
+          distfs-mount --upgrade $M
+          upgraded=$(sizes)
+          [[ $upgraded != "$first" ]]
+          printf 'access-time: noatime\\nbogus: 1\\n' >$D/mount.yaml
+          crash
+          [[ $(sizes) == "$upgraded" ]]
+          [[ $(cat <&7) == text ]]
+          """);
+    }
+  }
+
   @Tag("full")
   @Test
   void theFifthDeathInAMinuteEndsTheMount() throws IOException {
