@@ -19,13 +19,14 @@ public final class Beliefs {
   private final BelievedNames names;
   private final ToldNames told;
   private final CachedFiles files;
+  private final KernelNotifier kernel;
   private final DirectoryNodes directories;
 
   /** The node ID of an entry in a response, and how long its name and attributes stay valid. */
   public record Entry(long node, long entryNanos, long attributeNanos) {}
 
   /** Where it notes the names and sizes that the kernel is told. */
-  record Ledgers(ToldNames names, CachedFiles files) {}
+  record Ledgers(ToldNames names, CachedFiles files, KernelNotifier kernel) {}
 
   Beliefs(
       Vfs vfs,
@@ -41,11 +42,12 @@ public final class Beliefs {
     this.names = names;
     this.told = ledgers.names;
     this.files = ledgers.files;
+    this.kernel = ledgers.kernel;
   }
 
-  /** Attributes. */
-  public long attributeNanos(Attributes attributes) {
-    files.told(attributes);
+  /** Attributes for a thread. */
+  public long attributeNanos(int thread, Attributes attributes) {
+    noteSize(thread, attributes);
     return attributeNanos(attributes, believedNanos(attributes));
   }
 
@@ -57,12 +59,12 @@ public final class Beliefs {
 
   /** What a thread has looked up or created in the parent node. May wait for a second. */
   public Entry lookedUp(long parent, int thread, Attributes attributes) {
-    return entry(parent, node(parent, thread, attributes), attributes, false);
+    return entry(parent, thread, node(parent, thread, attributes), attributes, false);
   }
 
   /** As {@link #lookedUp}, for what the kernel must not cache. */
   public Entry uncached(long parent, int thread, Attributes attributes) {
-    files.told(attributes);
+    noteSize(thread, attributes);
     return new Entry(node(parent, thread, attributes), 0, 0);
   }
 
@@ -78,31 +80,40 @@ public final class Beliefs {
   }
 
   /** An entry of a listing, which is always cached: a program that lists files uses them next. */
-  public Entry listed(long parent, Attributes attributes) {
+  public Entry listed(long parent, int thread, Attributes attributes) {
     long node =
         isDirectory(attributes)
             ? directories.listed(parent, attributes.inode())
             : directories.ids().node(attributes.inode());
-    return entry(parent, node, attributes, true);
+    return entry(parent, thread, node, attributes, true);
   }
 
   /** The node that a file handle names, or its parent. */
-  public Entry byHandle(long node, Attributes attributes) {
+  public Entry byHandle(long node, int thread, Attributes attributes) {
     if (isDirectory(attributes)) {
       directories.referenced(node);
     }
+    noteSize(thread, attributes);
     return new Entry(node, 0, attributeNanos(attributes, nanosWithName(attributes, false)));
   }
 
-  private Entry entry(long parent, long node, Attributes attributes, boolean isListed) {
+  private Entry entry(long parent, int thread, long node, Attributes attributes, boolean isListed) {
     FileType type = attributes.type();
     boolean isNamed =
         (isListed || names.isBelieved(type) || vfs.hasLeases())
             && told.isBelieved(type)
             && directories.admitsCaching(directories.ids().inode(parent));
+    noteSize(thread, attributes);
     long believed = nanosWithName(attributes, isNamed);
     return new Entry(
         node, isNamed ? Math.min(entryNanos, believed) : 0, attributeNanos(attributes, believed));
+  }
+
+  /** A size that a truncation has overtaken would expose the padding of the last page. */
+  private void noteSize(int thread, Attributes attributes) {
+    if (!files.told(thread, attributes)) {
+      kernel.attributesChanged(attributes.inode()); // so the kernel does not cache the response
+    }
   }
 
   private static boolean isDirectory(Attributes attributes) {
@@ -114,7 +125,6 @@ public final class Beliefs {
    * gives the lease back meanwhile finds this among what was told, or is noticed here.
    */
   private long nanosWithName(Attributes attributes, boolean isNamed) {
-    files.told(attributes);
     long believed = believedNanos(attributes);
     if (believed == 0 || believed == Long.MAX_VALUE) {
       return believed;

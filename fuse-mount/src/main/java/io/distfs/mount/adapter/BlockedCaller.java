@@ -2,6 +2,7 @@ package io.distfs.mount.adapter;
 
 import io.distfs.shared.id.InodeId;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.slf4j.Logger;
@@ -16,6 +17,11 @@ public final class BlockedCaller implements PageCallers {
 
   /** Every system call that reads a file has its descriptor first, except sendfile(2): second. */
   private static final int DESCRIPTOR_ARGUMENTS = 2;
+
+  // Fields of proc_pid_stat(5), counted from the state.
+  private static final int USER_TICKS = 11;
+  private static final int SYSTEM_TICKS = 12;
+  private static final long TICK_NANOS = 10_000_000;
 
   private final KilledCallers killed;
 
@@ -72,6 +78,49 @@ public final class BlockedCaller implements PageCallers {
     return function.contains("_wait_bit") || function.contains("page_bit")
         ? Sleep.ON_A_PAGE
         : Sleep.UNKNOWN;
+  }
+
+  /** By proc_pid_stat(5) and sched-stats.rst. Unlike wchan, these need no ptrace permission. */
+  @Override
+  public Progress progressOf(int thread) {
+    if (thread == 0) {
+      return Progress.UNKNOWN;
+    }
+    Path task = Path.of("/proc/" + thread + "/task/" + thread);
+    try {
+      String stat = Files.readString(task.resolve("stat"), StandardCharsets.ISO_8859_1);
+      String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
+      State state =
+          switch (fields[0]) {
+            case "R" -> State.RUNNABLE;
+            case "D" -> uninterruptibleIn(firstWord(task, "wchan"));
+            default -> State.IDLE;
+          };
+      return new Progress(state, cpuNanos(task, fields));
+    } catch (IOException e) {
+      LOG.debug("thread {} cannot be inspected: {}", thread, e.toString());
+      return Progress.UNKNOWN;
+    }
+  }
+
+  /** The function is "0" without permission, and while the thread is still on a run queue. */
+  static State uninterruptibleIn(String function) {
+    return function.equals("0") || sleepIn(function) == Sleep.ON_A_PAGE
+        ? State.BLOCKED
+        : State.IDLE;
+  }
+
+  private static long cpuNanos(Path task, String[] stat) throws IOException {
+    long nanos = Long.parseLong(firstWord(task, "schedstat"));
+    return nanos > 0
+        ? nanos
+        : (Long.parseLong(stat[USER_TICKS]) + Long.parseLong(stat[SYSTEM_TICKS])) * TICK_NANOS;
+  }
+
+  /** "0" if the kernel is built without the file. */
+  private static String firstWord(Path task, String name) throws IOException {
+    Path file = task.resolve(name);
+    return Files.exists(file) ? Files.readString(file).split(" ", -1)[0] : "0";
   }
 
   @Override

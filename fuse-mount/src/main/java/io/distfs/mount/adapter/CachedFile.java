@@ -9,13 +9,15 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 
 /** What the kernel may have cached of one open file: its pages and its size. Thread-safe. */
 final class CachedFile {
   /** Turns are rare and short, so waiting for one polls. */
-  private static final Duration TURN_PAUSE = Duration.ofMillis(1);
+  static final Duration TURN_PAUSE = Duration.ofMillis(1);
 
   final CachedPages pages;
+  final PendingSizes pending;
   final ShieldedReads shielded = new ShieldedReads();
 
   private final ReentrantLock lock = Scheduler.current().newLock();
@@ -24,6 +26,9 @@ final class CachedFile {
   private final AtomicInteger handles = new AtomicInteger();
   private final AtomicInteger writers = new AtomicInteger();
 
+  /** Whether a recall has come since the last change, so that the kernel may get another size. */
+  private volatile boolean isRecalled;
+
   /** A write, truncation, allocation or copy in flight. */
   interface Change extends AutoCloseable {
     @Override
@@ -31,7 +36,8 @@ final class CachedFile {
   }
 
   /** The kernel's cached size lies within these bounds. */
-  CachedFile(long sizeMin, long sizeMax) {
+  CachedFile(long sizeMin, long sizeMax, IntFunction<PageCallers.Progress> progress) {
+    this.pending = new PendingSizes(progress);
     this.pages = new CachedPages(sizeMin);
     this.shortReads = new ShortReads(sizeMax);
   }
@@ -70,7 +76,42 @@ final class CachedFile {
     }
   }
 
-  /** A response is about to carry this size. Waits for the reads that it must not overtake. */
+  /**
+   * A response is about to carry attributes with this size to a thread. Waits for those that apply
+   * a smaller one.
+   *
+   * @return false if a read has found the file shorter meanwhile
+   */
+  boolean toldTo(int thread, long size) {
+    long begun = now();
+    // Reads wait for a truncation's response, and the kernel accepts no other size meanwhile.
+    if (!ask(ShortReads::isTruncating)) {
+      pending.awaitBeforeAttributes(thread, size);
+    }
+    told(size);
+    if (!hasSize(size)) {
+      pending.add(thread, size);
+    }
+    return !ask(reads -> reads.hasEndedBelow(size, begun));
+  }
+
+  /** A short response to a thread's read is about to end the file here. */
+  void endsAt(int thread, long size) {
+    if (!hasSize(size)) {
+      pending.add(thread, size);
+    }
+  }
+
+  /** Whether the kernel's cached size is certain to be this. */
+  private boolean hasSize(long size) {
+    return !pages.mayExceedSize(size) && ask(ShortReads::sizeMax) <= size;
+  }
+
+  void recalled() {
+    isRecalled = true;
+  }
+
+  /** The kernel may get this size. Waits for the reads that it must not overtake. */
   void told(long size) {
     // A read may itself be waiting for the change whose response this is.
     if (!shielded.isEmpty() && !ask(ShortReads::hasChanges)) {
@@ -92,6 +133,10 @@ final class CachedFile {
 
   /** Begins a change between the turns of short reads. It is closed after its response. */
   Change beginChange(Origin request) {
+    if (isRecalled) {
+      isRecalled = false;
+      pending.awaitBeforeChange(request.thread());
+    }
     awaitTurn(() -> ask(reads -> reads.tryBeginChange(request, now())));
     return () -> tell(reads -> reads.endChange(request, now()));
   }
@@ -122,9 +167,7 @@ final class CachedFile {
     awaitTurn(() -> ask(reads -> reads.admitsInvalidation(now())));
   }
 
-  /**
-   * A turn ends by itself: each of its phases waits for {@link ShortReads#SETTLE_NANOS} at most.
-   */
+  /** A turn ends by itself: each of its phases has a time limit. */
   private static void awaitTurn(BooleanSupplier tryBegin) {
     while (!tryBegin.getAsBoolean()) {
       Waiting.pause(TURN_PAUSE);

@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +29,7 @@ final class CachedFiles {
   private static final Closed UNKNOWN =
       new Closed(new CachedPages.Summary(0, PageSet.NONE, PageSet.ALL), Long.MAX_VALUE);
 
+  private final PageCallers callers;
   private final ReentrantLock lock = Scheduler.current().newLock();
 
   /** Written under the lock. */
@@ -52,6 +54,10 @@ final class CachedFiles {
    * @param earlier what is known of the pages from before, if this is the file's only handle
    */
   record Opening(CachedFile file, CachedPages.@Nullable Summary earlier) {}
+
+  CachedFiles(PageCallers callers) {
+    this.callers = callers;
+  }
 
   /** Null unless the file is open. */
   @Nullable CachedFile find(InodeId inode) {
@@ -81,7 +87,7 @@ final class CachedFiles {
         Closed known = closed.remove(handle.inode());
         Closed from = known != null ? known : isNew ? UNKNOWN.with(Long.MAX_VALUE, 0) : UNKNOWN;
         earlier = from.pages;
-        file = new CachedFile(earlier.sizeMin(), from.sizeMax);
+        file = new CachedFile(earlier.sizeMin(), from.sizeMax, callers::progressOf);
         open.put(handle.inode(), file);
       }
       file.count(handle.openFlags(), 1);
@@ -108,15 +114,15 @@ final class CachedFiles {
     }
   }
 
-  /** A response is about to carry these attributes. May wait for a second. */
-  void told(Attributes attributes) {
+  /** As {@link CachedFile#toldTo}, for any inode. May wait for a few seconds. */
+  boolean told(int thread, Attributes attributes) {
     if (attributes.type() != FileType.REGULAR) {
-      return;
+      return true;
     }
     long size = attributes.size();
-    noteSize(
+    return update(
         attributes.inode(),
-        size,
+        file -> file.toldTo(thread, size),
         known ->
             known == null
                 ? Closed.ofSize(size)
@@ -134,8 +140,21 @@ final class CachedFiles {
     noteSize(inode, Long.MAX_VALUE, _ -> UNKNOWN);
   }
 
-  /** An open file may have to wait, so it is told outside the lock, and may be closed meanwhile. */
   private void noteSize(InodeId inode, long size, Function<@Nullable Closed, Closed> ofClosed) {
+    boolean _ =
+        update(
+            inode,
+            file -> {
+              file.told(size);
+              return true;
+            },
+            ofClosed);
+  }
+
+  /** An open file may have to wait, so it is told outside the lock, and may be closed meanwhile. */
+  private boolean update(
+      InodeId inode, Predicate<CachedFile> ofOpen, Function<@Nullable Closed, Closed> ofClosed) {
+    boolean isCurrent = true;
     CachedFile informed = null;
     while (true) {
       CachedFile file;
@@ -144,15 +163,15 @@ final class CachedFiles {
         file = open.get(inode);
         if (file == null) {
           remember(inode, ofClosed.apply(closed.get(inode)));
-          return;
+          return isCurrent;
         }
       } finally {
         lock.unlock();
       }
       if (file.equals(informed)) {
-        return;
+        return isCurrent;
       }
-      file.told(size);
+      isCurrent &= ofOpen.test(file);
       informed = file;
     }
   }

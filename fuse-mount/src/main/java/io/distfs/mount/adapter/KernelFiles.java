@@ -39,7 +39,7 @@ public final class KernelFiles implements AutoCloseable {
   private final FuseSettings settings;
   private final boolean mapsUncached;
   private final ToldNames names;
-  private final CachedFiles files = new CachedFiles();
+  private final CachedFiles files;
   private final UncachedWriters uncached = new UncachedWriters();
   private final PageCachePolicy policy;
   private final KernelNotifier notifier;
@@ -83,6 +83,7 @@ public final class KernelFiles implements AutoCloseable {
     this.settings = settings;
     this.mapsUncached = kernel.mapsUncached;
     this.names = new ToldNames(settings.entryTimeout().plus(TICK).toNanos(), CachedFile::now);
+    this.files = new CachedFiles(kernel.callers);
     this.policy = new PageCachePolicy(settings.directIo(), vfs::isOwnContent);
     this.notifier = new KernelNotifier(kernel.cache, names, files, kernel.threads);
     this.leased = new LeasedKernel(vfs, notifier, names, files);
@@ -102,7 +103,7 @@ public final class KernelFiles implements AutoCloseable {
   /** How long the kernel may cache what it is told. All attributes in responses must pass it. */
   public Beliefs beliefs(BelievedNames withoutLeases, DirectoryNodes directories) {
     return new Beliefs(
-        vfs, settings, withoutLeases, new Beliefs.Ledgers(names, files), directories);
+        vfs, settings, withoutLeases, new Beliefs.Ledgers(names, files, notifier), directories);
   }
 
   /** Opens a file through the Vfs, for {@link #opened}; see {@link RacingOpens#open}. */

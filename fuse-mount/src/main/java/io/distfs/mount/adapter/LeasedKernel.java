@@ -73,6 +73,7 @@ final class LeasedKernel {
       kernel.dropAttributesOfClosed(inode);
       return told.waitNanos(inode);
     }
+    file.recalled();
     recalls.merge(
         inode, new Recalls(1, false), (old, _) -> new Recalls(old.count + 1, old.wroteBack));
     try {

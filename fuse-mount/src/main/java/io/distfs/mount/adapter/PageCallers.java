@@ -19,6 +19,32 @@ public interface PageCallers {
     UNKNOWN
   }
 
+  /** Evidence of whether a thread has processed its last response, which FUSE does not tell. */
+  Progress progressOf(int thread);
+
+  /** What a thread is doing, and the processor time that it has used. */
+  record Progress(State state, long cpuNanos) {
+    public static final Progress UNKNOWN = new Progress(State.UNKNOWN, 0);
+
+    /** Processing a response takes microseconds. */
+    private static final long RESPONSE_CPU_NANOS = 1_000_000;
+
+    boolean hasRunSince(Progress earlier) {
+      return cpuNanos - earlier.cpuNanos >= RESPONSE_CPU_NANOS;
+    }
+  }
+
+  /** The scheduler's view of a thread. */
+  enum State {
+    RUNNABLE,
+    /** It may be waiting for the lock of a page. */
+    BLOCKED,
+    /** It waits for something else. */
+    IDLE,
+    /** It is invisible, or has ended. */
+    UNKNOWN
+  }
+
   /** Frees the caller of a request that has no deadline if it is killed, until the watch ends. */
   Watch watch(long unique, int thread);
 

@@ -32,6 +32,9 @@ final class PageReads {
    */
   private static final long CORRECTION_NANOS = 2 * ShortReads.SETTLE_NANOS;
 
+  /** So long a caller that gets no processor may hold up recalls. */
+  private static final Duration STALL_MAX = Duration.ofSeconds(1);
+
   private final Vfs vfs;
   private final KernelNotifier kernel;
   private final CachedFiles files;
@@ -61,13 +64,14 @@ final class PageReads {
     Filling filling = new Filling(request, file);
     inFlight.add(filling);
     try {
-      filling.run();
+      file.pending.whileReading(filling::run);
     } catch (RuntimeException | Error e) {
       file.pages.leftUnfilled(request.offset(), request.end());
       throw e;
     } finally {
       inFlight.remove(filling);
     }
+    filling.keepTurn();
   }
 
   /** Waits between two attempts to read pages, without holding up a recall. */
@@ -99,6 +103,8 @@ final class PageReads {
 
     /** The end of its latest attempt, which recalls wait for. */
     private volatile CompletableFuture<Void> attempt = CompletableFuture.completedFuture(null);
+
+    private boolean hasLowered;
 
     Filling(IoRequest request, CachedFile file) {
       this.request = request;
@@ -145,7 +151,7 @@ final class PageReads {
       try {
         int count = readBytes();
         long size = sizeToRaise(count);
-        if (size > 0 && vfs.mayKeepContent(inode, begun)) {
+        if (size > 0 && vfs.mayKeepContent(inode, begun) && mayRaiseTo(size)) {
           kernel.raiseSize(inode, size, size <= request.end());
         }
         return respond(
@@ -188,6 +194,14 @@ final class PageReads {
       }
     }
 
+    /**
+     * A thread that applies a smaller size may be waiting for this read. The pages then stay
+     * exposed, unless a change in flight would miss that.
+     */
+    private boolean mayRaiseTo(long size) {
+      return !file.pending.isAnyBelow(request.thread(), size) || file.ask(ShortReads::hasChanges);
+    }
+
     /** False if the read has to wait. The lease is checked under the lock that recalls need. */
     private boolean respond(int count, BooleanSupplier isLeased) {
       Verdict verdict =
@@ -224,6 +238,7 @@ final class PageReads {
           return false;
         } else if (send(count) && !isOvertaken) {
           end = reads -> reads.sent(read, CachedFile.now());
+          hasLowered = true;
         }
       } finally {
         file.tell(end);
@@ -232,6 +247,23 @@ final class PageReads {
         request.response().error(Errno.ESTALE); // only now: the repetition follows at once
       }
       return true;
+    }
+
+    /** After the response: the turn lasts while its caller waits for a processor. */
+    void keepTurn() {
+      if (!hasLowered) {
+        return;
+      }
+      long begun = CachedFile.now();
+      PageCallers.Progress first = callers.progressOf(request.thread());
+      PageCallers.Progress last = first;
+      while (last.state() == PageCallers.State.RUNNABLE
+          && !last.hasRunSince(first)
+          && CachedFile.now() - begun < STALL_MAX.toNanos()
+          && file.ask(reads -> reads.tryExtendTurn(read, CachedFile.now()))) {
+        Waiting.pause(CachedFile.TURN_PAUSE);
+        last = callers.progressOf(request.thread());
+      }
     }
 
     private long ageNanos() {
@@ -264,6 +296,9 @@ final class PageReads {
       file.pages.read(request.offset(), request.length(), count, CachedFile.now());
       if (ageNanos() > ShortReads.SETTLE_NANOS / 2) {
         file.pages.waitersWake(CachedFile.now());
+      }
+      if (count < request.length()) {
+        file.endsAt(request.thread(), request.offset() + count);
       }
       boolean isTaken = request.response().transferred(count);
       if (!isTaken) {

@@ -110,6 +110,14 @@ final class ShortReads {
   private @Nullable Event told;
   private long toldMax;
 
+  // The attributes before the last pause between two of them, which a slow read may have seen.
+  private @Nullable Event toldEarlier;
+  private long toldEarlierMax;
+
+  // The latest short read.
+  private @Nullable Event ended;
+  private long endedAt;
+
   ShortReads(long sizeMax) {
     this.sizeMax = sizeMax;
   }
@@ -160,6 +168,10 @@ final class ShortReads {
       return false;
     }
     raised(size);
+    if (told != null && !isRecent(told, nowNanos)) {
+      toldEarlierMax = toldEarlier == null ? toldMax : Math.max(toldEarlierMax, toldMax);
+      toldEarlier = told;
+    }
     toldMax = isRecent(told, nowNanos) ? Math.max(toldMax, size) : size;
     told = new Event(Origin.UNKNOWN, nowNanos);
     return true;
@@ -189,6 +201,7 @@ final class ShortReads {
     if (isOfAllPages) {
       invalidated = unlessBefore(invalidated, begunNanos);
       told = unlessBefore(told, begunNanos);
+      toldEarlier = unlessBefore(toldEarlier, begunNanos);
     } else {
       invalidated = new Event(Origin.UNKNOWN, nowNanos);
     }
@@ -209,6 +222,19 @@ final class ShortReads {
     }
     changes++;
     return true;
+  }
+
+  long sizeMax() {
+    return sizeMax;
+  }
+
+  /** Whether a read has found the end of the file below this size since then. */
+  boolean hasEndedBelow(long size, long sinceNanos) {
+    return ended != null && ended.nanos - sinceNanos > 0 && endedAt < size;
+  }
+
+  boolean isTruncating() {
+    return phase == Phase.TRUNCATED && changes > 0;
   }
 
   boolean hasChanges() {
@@ -244,6 +270,10 @@ final class ShortReads {
     // The refused read had a lease, and no recall can end before the turn does.
     boolean isRepetition = phase == Phase.REFUSED && repeats(read);
     long end = read.offset + count;
+    if (count < read.length && (isLeased || isRepetition)) {
+      ended = new Event(read.origin, nowNanos);
+      endedAt = end;
+    }
     if (count == read.length || end >= sizeMax) {
       return isLeased || isRepetition ? Verdict.SEND : Verdict.WAIT;
     }
@@ -307,6 +337,7 @@ final class ShortReads {
     return invalidations > 0
         || isRecent(invalidated, received)
         || (isRecent(told, received) && toldMax > end)
+        || (isRecent(toldEarlier, received) && toldEarlierMax > end)
         || (changed != null && isRecent(changed, received) && !read.follows(changed.cause));
   }
 
@@ -346,6 +377,15 @@ final class ShortReads {
     if (read.isReadahead()) {
       open();
     }
+  }
+
+  /** The caller has not run since {@link #sent}. False if its turn is over. */
+  boolean tryExtendTurn(Read read, long nowNanos) {
+    if (phase != Phase.LOWERING || !pending.equals(read.origin)) {
+      return false;
+    }
+    phaseEndNanos = nowNanos + SETTLE_NANOS;
+    return true;
   }
 
   /**

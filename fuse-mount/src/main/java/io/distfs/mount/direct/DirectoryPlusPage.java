@@ -13,6 +13,7 @@ import io.distfs.shared.id.InodeId;
 final class DirectoryPlusPage {
   private final Fields place;
   private final long parent;
+  private final int thread;
   private final long capacity;
   private final Replies replies;
   private final HeldLookups lookups;
@@ -22,6 +23,7 @@ final class DirectoryPlusPage {
   DirectoryPlusPage(Exchange exchange, int capacity, Replies replies, HeldLookups lookups) {
     this.place = exchange.body();
     this.parent = exchange.nodeId();
+    this.thread = exchange.pid();
     this.capacity = Math.min(Integer.toUnsignedLong(capacity), place.size());
     this.replies = replies;
     this.lookups = lookups;
@@ -39,7 +41,7 @@ final class DirectoryPlusPage {
       return false;
     }
     if (!isDots(name)) {
-      replies.writeListed(place, entry, parent, attributes);
+      replies.writeListed(place, entry, parent, thread, attributes);
       lookups.given();
       given++;
     }

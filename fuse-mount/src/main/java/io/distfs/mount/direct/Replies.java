@@ -108,7 +108,7 @@ final class Replies {
   void byHandle(Exchange exchange, Attributes attributes) {
     InodeId inode = attributes.inode();
     long node = inode.equals(exchange.node()) ? exchange.nodeId() : nodes.of(inode).getFirst();
-    entry(exchange, attributes, beliefs.byHandle(node, attributes));
+    entry(exchange, attributes, beliefs.byHandle(node, exchange.pid(), attributes));
   }
 
   private void entry(Exchange exchange, Attributes attributes, Beliefs.Entry entry) {
@@ -155,7 +155,7 @@ final class Replies {
   @CanIgnoreReturnValue
   boolean attributes(Exchange exchange, Attributes attributes) {
     Fields body = exchange.body();
-    putValidity(body, OUT_VALID, OUT_VALID_NANOS, attributes);
+    putValidity(exchange, OUT_VALID, OUT_VALID_NANOS, attributes);
     body.putInt(OUT_DUMMY, 0);
     write(body, OUT_ATTR, attributes);
     return exchange.reply(ATTR_OUT.byteSize());
@@ -177,8 +177,8 @@ final class Replies {
   }
 
   /** Lays out an entry of a listing. */
-  void writeListed(Fields place, long base, long parent, Attributes attributes) {
-    writeEntry(place, base, attributes, beliefs.listed(parent, attributes));
+  void writeListed(Fields place, long base, long parent, int thread, Attributes attributes) {
+    writeEntry(place, base, attributes, beliefs.listed(parent, thread, attributes));
   }
 
   private void writeEntry(Fields place, long base, Attributes attributes, Beliefs.Entry entry) {
@@ -190,8 +190,8 @@ final class Replies {
   }
 
   /** Lays out how long these attributes may be believed. */
-  void putValidity(Fields place, long seconds, long nanos, Attributes attributes) {
-    putNanos(place, seconds, nanos, beliefs.attributeNanos(attributes));
+  void putValidity(Exchange exchange, long seconds, long nanos, Attributes attributes) {
+    putNanos(exchange.body(), seconds, nanos, beliefs.attributeNanos(exchange.pid(), attributes));
   }
 
   private static void putNanos(Fields place, long seconds, long nanos, long value) {

@@ -39,7 +39,7 @@ final class StatxReply {
   static void send(Exchange exchange, Attributes attributes, Replies replies) {
     Fields body = exchange.body();
     body.clear(0, STATX_OUT.byteSize());
-    replies.putValidity(body, ATTR_VALID, ATTR_VALID_NANOS, attributes);
+    replies.putValidity(exchange, ATTR_VALID, ATTR_VALID_NANOS, attributes);
     body.putInt(MASK, ANSWERED);
     body.putInt(BLKSIZE, Replies.IO_BYTES);
     body.putInt(NLINK, attributes.nlink());

@@ -43,6 +43,6 @@ final class EntryLayout {
 
   /** How long the kernel may answer by itself with attributes that come without a name. */
   double attributeSeconds(Attributes attributes) {
-    return beliefs.attributeNanos(attributes) / NANOS_PER_SECOND;
+    return beliefs.attributeNanos(CurrentRequest.thread(), attributes) / NANOS_PER_SECOND;
   }
 }

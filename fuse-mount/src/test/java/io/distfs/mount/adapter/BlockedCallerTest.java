@@ -3,6 +3,7 @@ package io.distfs.mount.adapter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.mount.adapter.PageCallers.Sleep;
+import io.distfs.mount.adapter.PageCallers.State;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -18,5 +19,11 @@ class BlockedCallerTest {
   })
   void theFunctionInWhichAThreadSleepsTellsWhatItWaitsFor(String function, Sleep expected) {
     assertThat(BlockedCaller.sleepIn(function)).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"folio_wait_bit_common, BLOCKED", "0, BLOCKED", "d_alloc_parallel, IDLE"})
+  void aThreadThatWaitsForAnotherLockIsNotBlockedByAPage(String function, State expected) {
+    assertThat(BlockedCaller.uninterruptibleIn(function)).isEqualTo(expected);
   }
 }

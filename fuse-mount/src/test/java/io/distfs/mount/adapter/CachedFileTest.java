@@ -3,16 +3,61 @@ package io.distfs.mount.adapter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.client.content.Ranges.Range;
+import io.distfs.mount.adapter.PageCallers.Progress;
+import io.distfs.mount.adapter.PageCallers.State;
 import io.distfs.shared.libc.RawFile;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.SplittableRandom;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /** A file whose cached size is between 100 bytes and eight pages. */
 class CachedFileTest {
   private static final int PAGE = RawFile.pageBytes();
 
-  private final CachedFile file = new CachedFile(100, 8L * PAGE);
+  private final CachedFile file = new CachedFile(100, 8L * PAGE, _ -> inspect());
   private final CachedPages pages = file.pages;
+
+  /** What each inspection of a thread finds; a further one fails. */
+  private final Queue<Supplier<Progress>> inspections = new ArrayDeque<>();
+
+  private Progress inspect() {
+    return inspections.remove().get();
+  }
+
+  @Test
+  void aLargerSizeWaitsUntilAThreadThatAReadBlocksHasRun() {
+    assertThat(file.toldTo(1, 200)).isTrue();
+    inspections.add(() -> new Progress(State.BLOCKED, 0));
+    inspections.add(() -> new Progress(State.RUNNABLE, 10_000));
+    inspections.add(() -> new Progress(State.RUNNABLE, 5_000_000));
+
+    file.pending.whileReading(() -> assertThat(file.toldTo(2, 300)).isTrue());
+
+    assertThat(inspections).isEmpty();
+  }
+
+  @Test
+  void noThreadIsInspectedForItsOwnSizesOrForOneThatIsNoLarger() {
+    assertThat(file.toldTo(1, 200)).isTrue();
+    assertThat(file.toldTo(1, 300)).isTrue();
+    assertThat(file.toldTo(2, 300)).isTrue();
+    assertThat(file.toldTo(3, 250)).isTrue();
+  }
+
+  @Test
+  void aSizeIsStaleIfAReadEndsBelowItWhileItWaits() {
+    assertThat(file.toldTo(1, 8L * PAGE)).isTrue();
+    var read = new ShortReads.Read(new ShortReads.Origin(3, 0), 8L * PAGE, PAGE);
+    inspections.add(
+        () -> {
+          var _ = file.ask(reads -> reads.decide(read, 1, true, CachedFile.now()));
+          return new Progress(State.IDLE, 0);
+        });
+
+    assertThat(file.toldTo(2, 9L * PAGE)).isFalse();
+  }
 
   @Test
   void onlyBytesBeyondTheLeastCachedSizeAreExposed() {

@@ -88,6 +88,18 @@ class ShortReadsTest {
   }
 
   @Test
+  void laterAttributesDoNotHideThoseThatOvertookASlowRead() {
+    Read slow = pages(0, 1);
+    assertThat(reads.tryTell(8L * PAGE, ++now)).isTrue();
+    now += 2 * SETTLE_NANOS;
+    assertThat(reads.tryTell(5, ++now)).isTrue();
+
+    assertThat(decide(slow, 5)).isEqualTo(OVERTAKEN);
+    reads.endTurn();
+    assertThat(decide(pages(0, 1), 5)).isEqualTo(LOWER);
+  }
+
+  @Test
   void aWriteOvertakesOnlyTheReadsOfOtherThreads() {
     write(OTHER);
     assertThat(decide(pages(0, 1), 0)).isEqualTo(OVERTAKEN);

@@ -140,8 +140,8 @@ final class KernelChanges {
                           file.thread,
                           change,
                           () -> kernel.vfs.setAttributes(inode.id, file.file, change, ROOT),
-                          after -> response.complete(kernel.told(after))));
-          inode.takeSize(told.size(), told.validNanos());
+                          after -> response.complete(kernel.told(file.thread, after))));
+          kernel.takeSize(inode, file.thread, told);
         });
   }
 

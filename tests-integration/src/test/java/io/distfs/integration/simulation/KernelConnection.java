@@ -49,6 +49,12 @@ final class KernelConnection implements KernelCache, PageCallers {
   /** Where the threads sleep that read pages. */
   final Map<Integer, Sleep> sleeping = new HashMap<>();
 
+  /** Of the threads that are applying a response. */
+  final Map<Integer, State> states = new HashMap<>();
+
+  /** What delays a thread between the steps in which it applies a response. */
+  final Map<Integer, Runnable> preemptions = new HashMap<>();
+
   private final Beliefs beliefs;
   private final Map<InodeId, KernelInode> inodes = new HashMap<>();
   private long handles;
@@ -92,8 +98,8 @@ final class KernelConnection implements KernelCache, PageCallers {
     return ++handles;
   }
 
-  Told told(Attributes attributes) {
-    return new Told(attributes.size(), beliefs.attributeNanos(attributes));
+  Told told(int thread, Attributes attributes) {
+    return new Told(attributes.size(), beliefs.attributeNanos(thread, attributes));
   }
 
   /** Sends a request. Its worker completes the response, unless it throws. */
@@ -137,17 +143,38 @@ final class KernelConnection implements KernelCache, PageCallers {
   }
 
   /** fuse_update_attributes; false if the kernel has ignored the response. */
-  boolean updateAttributes(KernelInode inode) {
+  boolean updateAttributes(KernelInode inode, int thread) {
     if (inode.hasValidAttributes()) {
       return true;
     }
     long version = inode.version;
-    Told told = call(response -> response.complete(told(vfs.getAttributes(inode.id))));
+    Told told = call(response -> response.complete(told(thread, vfs.getAttributes(inode.id))));
     boolean isAccepted = inode.acceptsSize(version);
     if (isAccepted) {
-      inode.takeSize(told.size, told.validNanos);
+      takeSize(inode, thread, told);
     }
     return isAccepted;
+  }
+
+  void takeSize(KernelInode inode, int thread, Told told) {
+    try {
+      inode.takeSize(told.size, told.validNanos, () -> preempt(thread));
+    } finally {
+      states.remove(thread);
+    }
+  }
+
+  /** Afterwards only the lock of a page delays the thread. */
+  void preempt(int thread) {
+    states.put(thread, State.RUNNABLE);
+    preemptions.getOrDefault(thread, () -> {}).run();
+    states.put(thread, State.BLOCKED);
+  }
+
+  @Override
+  public Progress progressOf(int thread) {
+    State otherwise = sleepOf(thread) == Sleep.ON_A_PAGE ? State.BLOCKED : State.IDLE;
+    return new Progress(states.getOrDefault(thread, otherwise), 0);
   }
 
   @Override

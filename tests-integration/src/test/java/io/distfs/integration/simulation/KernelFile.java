@@ -40,7 +40,7 @@ final class KernelFile {
     this.inode = kernel.inode(id);
     this.thread = thread;
     this.handle = kernel.nextHandle();
-    boolean _ = kernel.updateAttributes(inode);
+    boolean _ = kernel.updateAttributes(inode, thread);
     Opened opened = kernel.call(response -> open(id, flags, response));
     this.file = opened.file;
     this.bypassesCache = opened.flags.bypassesCache();

@@ -162,13 +162,15 @@ final class KernelInode {
   }
 
   /** The end of fuse_change_attributes and fuse_do_setattr. */
-  void takeSize(long newSize, long validNanos) {
+  void takeSize(long newSize, long validNanos, Runnable preemption) {
     long oldSize = size;
     version++;
     size = newSize;
     validUntilNanos = Scheduler.current().nanos() + validNanos;
     if (newSize != oldSize) {
+      preemption.run();
       truncatePages(newSize, END);
+      preemption.run();
       invalidatePages(0, END);
     }
   }

@@ -4,6 +4,7 @@ import static io.distfs.integration.simulation.KernelInode.PAGE;
 
 import io.distfs.integration.simulation.KernelInode.Page;
 import io.distfs.mount.adapter.PageCallers.Sleep;
+import io.distfs.mount.adapter.PageCallers.State;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import java.io.ByteArrayOutputStream;
@@ -40,7 +41,7 @@ final class KernelReads {
       return Arrays.copyOf(bytes, kernel.await(count));
     }
     if (offset + length > inode.size) {
-      usedCachedSize = !kernel.updateAttributes(inode);
+      usedCachedSize = !kernel.updateAttributes(inode, file.thread);
     }
     return readPages(offset, length);
   }
@@ -111,12 +112,18 @@ final class KernelReads {
     try {
       long version = inode.version;
       byte[] bytes = new byte[PAGE];
-      fill(List.of(page), bytes, kernel.await(request(page.offset, bytes)), version);
+      CompletableFuture<Integer> response = request(page.offset, bytes);
+      int count =
+          kernel.await(
+              response.whenComplete((_, _) -> kernel.states.put(file.thread, State.RUNNABLE)));
+      kernel.preempt(file.thread);
+      fill(List.of(page), bytes, count, version);
       return page;
     } catch (FsException e) {
       throw kernel.linux.hidesReadErrors ? new FsException(Errno.EIO, "a page", e) : e;
     } finally {
       kernel.sleeping.remove(file.thread);
+      kernel.states.remove(file.thread);
       page.unlock();
     }
   }

@@ -150,7 +150,7 @@ final class PagedFiles {
           case TRUNCATE_PAGED -> truncate(random.nextInt(3) == 0 ? 0 : offset());
           case ALLOCATE_PAGED -> allocate(offset(), length());
           case PUNCH_PAGED -> punchHole(offset(), length());
-          case STAT_PAGED -> kernel.updateAttributes(reader().inode);
+          case STAT_PAGED -> kernel.updateAttributes(reader().inode, thread);
           case SYNC_PAGED -> descriptor(READ_WRITE).sync();
           case LOCK_PAGED -> reader().lockBriefly();
           case EVICT_PAGED -> kernel.inode(file.inode).evict(offset());
@@ -322,7 +322,7 @@ final class PagedFiles {
         long position = 0;
         for (int reads = 0; reads < FOLLOWING_READS; reads++) {
           if (isTail
-              && kernel.updateAttributes(descriptor.inode)
+              && kernel.updateAttributes(descriptor.inode, thread)
               && descriptor.inode.size < position) {
             position = 0;
           }

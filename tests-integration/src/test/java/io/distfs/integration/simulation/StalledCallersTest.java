@@ -1,0 +1,143 @@
+package io.distfs.integration.simulation;
+
+import static io.distfs.integration.simulation.SimulatedKernel.APPEND;
+import static io.distfs.integration.simulation.SimulatedKernel.READ_ONLY;
+import static io.distfs.integration.simulation.SimulatedKernel.READ_WRITE;
+import static io.distfs.integration.simulation.SimulatedKernel.ROOT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distfs.client.vfs.Vfs;
+import io.distfs.server.assembly.ServerParts;
+import io.distfs.shared.fs.AttributeChange;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.runtime.Scheduler;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** One thread gets no processor while it applies a response, and the file's size changes. */
+@InSimulatedTime
+class StalledCallersTest {
+  private static final int STALLED = 1;
+  private static final int READER = 2;
+  private static final byte[] LINE = {7, 7, 7};
+
+  @TempDir private Path directory;
+
+  /** How the kernel learns a larger size. */
+  enum Growth {
+    ATTRIBUTES,
+    NOTIFICATION,
+    LOCAL_APPEND
+  }
+
+  /** A file of three bytes, one mount's kernel, and another mount that changes the file. */
+  private record Log(InodeId id, KernelConnection kernel, CrowdMember other) {
+    void append() {
+      other.run(
+          vfs -> {
+            Vfs.OpenFile file = vfs.open(id, READ_WRITE, ROOT);
+            int _ = vfs.write(file, Vfs.AT_END, ByteBuffer.wrap(LINE));
+            vfs.sync(file, false);
+            vfs.release(file);
+          });
+    }
+
+    void truncate(long size) {
+      var _ = other.call(vfs -> vfs.setAttributes(id, null, AttributeChange.ofSize(size), ROOT));
+    }
+
+    /** Returns when the call has stalled for the first time. */
+    CompletableFuture<Void> stall(Duration each, Runnable call) {
+      CompletableFuture<Void> hasStalled = new CompletableFuture<>();
+      kernel.preemptions.put(
+          STALLED,
+          () -> {
+            hasStalled.complete(null);
+            Cluster.sleep(each);
+          });
+      CompletableFuture<Void> end = Cluster.inThread(Scheduler.current(), "stalled", call);
+      hasStalled.join();
+      return end;
+    }
+  }
+
+  private void withLog(SimulatedNetwork network, Consumer<Log> test) {
+    Cluster cluster =
+        new Cluster(
+            network.simulator,
+            Scenario.parse("session_seconds 20"),
+            directory,
+            new Coverage(false),
+            () -> ServerParts.USUAL);
+    cluster.startServers();
+    CrowdMember other = new CrowdMember(cluster, 0, CrowdMember.Type.MOUNT);
+    InodeId id = other.create(InodeId.ROOT, "log");
+    new CrowdMember(cluster, 1, CrowdMember.Type.WITHOUT_LEASES)
+        .run(
+            vfs -> {
+              KernelConnection kernel = new KernelConnection(vfs, Linux.V7_3);
+              vfs.onInvalidate(kernel.listener);
+              Cluster.sleep(Duration.ofSeconds(3)); // until it gets leases
+              test.accept(new Log(id, kernel, other));
+            });
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aThreadThatAppliesAnOlderSizeZeroesNothingReadable(Growth growth, SimulatedNetwork network) {
+    withLog(
+        network,
+        log -> {
+          int flags = growth == Growth.ATTRIBUTES ? READ_ONLY : READ_WRITE;
+          KernelFile file = new KernelFile(log.kernel, log.id, flags, READER);
+          KernelFile appender = new KernelFile(log.kernel, log.id, flags | APPEND, READER);
+          KernelReads reads = new KernelReads(file);
+          log.append();
+          CompletableFuture<Void> stat =
+              log.stall(
+                  Duration.ofMillis(growth == Growth.LOCAL_APPEND ? 140 : 1000),
+                  () -> assertThat(log.kernel.updateAttributes(file.inode, STALLED)).isTrue());
+
+          if (growth == Growth.LOCAL_APPEND) {
+            new KernelChanges(appender).write(0, LINE, () -> {});
+          } else {
+            log.append();
+          }
+
+          while (!stat.isDone()) {
+            byte[] bytes = growth == Growth.ATTRIBUTES ? reads.read(0, 100) : reads.splice(0, 100);
+            assertThat(bytes).doesNotContain(0);
+            Cluster.sleep(Duration.ofMillis(10));
+          }
+          stat.join();
+          assertThat(reads.read(0, 100)).containsExactly(1, 2, 3, 7, 7, 7, 7, 7, 7);
+        });
+  }
+
+  @Test
+  void aShortReadKeepsItsTurnUntilItsCallerHasRun(SimulatedNetwork network) {
+    withLog(
+        network,
+        log -> {
+          KernelFile file = new KernelFile(log.kernel, log.id, READ_ONLY, STALLED);
+          log.truncate(1);
+          Cluster.sleep(Duration.ofSeconds(1));
+          CompletableFuture<Void> read =
+              log.stall(
+                  Duration.ofMillis(700),
+                  () -> assertThat(new KernelReads(file).fault(0, false)).startsWith(1));
+
+          log.append();
+
+          read.join();
+          assertThat(file.inode.size).as("the size after the short read").isEqualTo(1);
+        });
+  }
+}
