@@ -10,6 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Stores the position of a leader's walk now and then, so that the next leader continues the pass.
@@ -20,6 +22,8 @@ import java.util.function.Supplier;
 public final class WalkCheckpoint {
   /** The most work that a change of leader repeats. */
   public static final Duration PERIOD = Duration.ofSeconds(30);
+
+  private static final Logger LOG = LoggerFactory.getLogger(WalkCheckpoint.class);
 
   private final Walk walk;
   private final Function<Mutation, CompletableFuture<?>> log;
@@ -57,7 +61,7 @@ public final class WalkCheckpoint {
     if (level >= Level.SCALE && now - savedNanos >= PERIOD.toNanos() && inFlight.isDone()) {
       savedNanos = now;
       isPositionStored = true;
-      inFlight = log.apply(new Mutation.SaveWalk(walk, false, position.get()));
+      save(false, position.get());
     }
   }
 
@@ -65,7 +69,18 @@ public final class WalkCheckpoint {
   public void complete(Supplier<ByteString> result) {
     if (isPositionStored) {
       isPositionStored = false;
-      inFlight = log.apply(new Mutation.SaveWalk(walk, true, result.get()));
+      save(true, result.get());
     }
+  }
+
+  private void save(boolean isComplete, ByteString value) {
+    inFlight =
+        log.apply(new Mutation.SaveWalk(walk, isComplete, value))
+            .whenComplete(
+                (_, failure) -> {
+                  if (failure != null) {
+                    LOG.debug("position of the walk {} not saved: {}", walk, failure.getMessage());
+                  }
+                });
   }
 }
