@@ -91,6 +91,9 @@ final class CompactJob implements JobQueue.Work {
     boolean defragmented = defragment();
     phase = "emptying sparse blocks";
     pass.emptySparse(inodes, SparsePlanner.EAGER_PERCENT);
+    if (inodes.equals(ExtentTable.Inodes.ALL)) {
+      pass.emptyShared();
+    }
     if (!defragmented) {
       context.awaitDeletions();
     }

@@ -130,6 +130,22 @@ final class CompactionPass {
     return reclaimable;
   }
 
+  /**
+   * Empties the sparse blocks that shared bytes hide from {@link #emptySparse}. Reads all block
+   * rows.
+   */
+  void emptyShared() {
+    if (!read(ReferenceTable::isComplete)) {
+      return;
+    }
+    SharedBlockScan blocks = new SharedBlockScan(scan(StoredExtents::blockLimit));
+    while (blocks.hasNext()) {
+      SparseQueue.Page page = read(blocks::next);
+      empty(page.blocks(), page.liveBytes());
+    }
+    bytesLeft = 0;
+  }
+
   private void empty(List<List<OwnedExtent>> planned, long liveBytes) {
     bytesLeft = liveBytes;
     PackPlanner packs = new PackPlanner();

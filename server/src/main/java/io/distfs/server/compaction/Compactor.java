@@ -147,8 +147,8 @@ public final class Compactor implements Task {
   }
 
   /**
-   * What {@code distfs compact} would free. Without the {@link ReferenceTable} that is as of the
-   * last survey, and -1 before the first.
+   * What {@code distfs compact} would free at least. Without the {@link ReferenceTable} that is as
+   * of the last survey, and -1 before the first.
    */
   public long reclaimableBytes() {
     Measurement last = reclaimable;

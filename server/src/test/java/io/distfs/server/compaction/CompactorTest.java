@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.rules.row.Level;
 import io.distfs.server.leader.WalkRig;
+import io.distfs.server.maintenance.Job;
 import io.distfs.server.task.Step;
+import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Mutation;
@@ -69,6 +71,24 @@ final class CompactorTest {
     assertThat(rig.blocksOf(clone))
         .containsExactly(rig.blocksOf(file).getFirst())
         .allMatch(block -> block.length() == PAGE);
+    assertThat(rig.problems()).isEmpty();
+  }
+
+  @Test
+  void commandReclaimsABlockWhoseRestIsCloned() {
+    InodeId file = rig.file(InodeId.ROOT, "file", 2);
+    rig.punch(file, 2L * BLOCK - BLOCK / 2, BLOCK / 2);
+    InodeId clone = rig.cloneOf(file, 2L * BLOCK, InodeId.ROOT, "clone");
+    BlockInfo full = rig.blocksOf(file).getFirst();
+
+    Job _ = compactor.start(0);
+    compactor.runCommands();
+
+    assertThat(rig.blocksOf(clone))
+        .isEqualTo(rig.blocksOf(file))
+        .startsWith(full)
+        .extracting(BlockInfo::length)
+        .containsExactly(BLOCK, BLOCK / 2);
     assertThat(rig.problems()).isEmpty();
   }
 
