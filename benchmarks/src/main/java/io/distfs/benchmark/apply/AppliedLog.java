@@ -47,7 +47,7 @@ final class AppliedLog {
   private long nanos;
 
   AppliedLog(RocksDbMetaStore store) {
-    this(store, threeServers(), Level.FIRST);
+    this(store, threeServers(), Level.HIGHEST);
   }
 
   AppliedLog(RocksDbMetaStore store, ClusterMap map, int level) {
