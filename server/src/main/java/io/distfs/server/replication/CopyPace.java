@@ -10,8 +10,11 @@ final class CopyPace {
   /** Somebody asked for data within this time: there is work that copies would disturb. */
   private static final long BUSY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /** A copy that hung for once must not keep all others waiting. */
-  private static final long REST_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
+  /**
+   * A copy that hung for once must not keep all others waiting: one of 16 threads rests 2 s at
+   * most.
+   */
+  private static final long COUNTED_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(133);
 
   private CopyPace() {}
 
@@ -27,6 +30,7 @@ final class CopyPace {
     if (urgent || sinceClientNanos > BUSY_NANOS) {
       return 0;
     }
-    return Math.min(REST_NANOS_MAX, (long) (tookNanos / share) - tookNanos);
+    long counted = Math.min(COUNTED_NANOS_MAX, tookNanos);
+    return (long) (counted / share) - counted;
   }
 }
