@@ -2,6 +2,7 @@ package io.distfs.client.content;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.call.BeforeWait;
+import io.distfs.client.call.ConcurrencyLimit;
 import io.distfs.client.clock.Deadline;
 import io.distfs.client.trace.CallTrace;
 import io.distfs.shared.error.Errno;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The memory of all write buffers: chunks of fixed size off the heap, within a hard limit; writers
@@ -29,6 +31,12 @@ public final class ChunkPool {
   private static final long WAIT_ROUND_NANOS = 50_000_000L;
   private static final long IDLE_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
+  /**
+   * Each of these calls for a flush in every round; further writers sleep until it is their turn.
+   */
+  private static final int POLLING_MAX = 8;
+
+  private final ConcurrencyLimit polling = new ConcurrencyLimit(POLLING_MAX);
   private final ReentrantLock lock = Scheduler.current().newLock();
   private final Condition freed = lock.newCondition();
   private final int chunksMax;
@@ -58,21 +66,31 @@ public final class ChunkPool {
    * @throws FsException ETIMEDOUT if nothing came free in time
    */
   public List<ByteBuffer> acquire(int count, Deadline deadline, Runnable onPressure) {
-    while (true) {
-      lock.lock();
-      try {
-        if (free.size() + chunksMax - allocated >= count) {
-          return take(count);
+    List<ByteBuffer> chunks = tryTake(count);
+    if (chunks != null) {
+      return chunks;
+    }
+    CallTrace.expect(WaitReason.BUFFER);
+    try (var _ = polling.acquire(1)) {
+      for (chunks = tryTake(count); chunks == null; chunks = tryTake(count)) {
+        if (deadline.passed()) {
+          throw new FsException(
+              Errno.ETIMEDOUT,
+              "write buffer of " + chunksMax + " chunks stays full: data not saved");
         }
-      } finally {
-        lock.unlock();
+        onPressure.run();
+        awaitFreed(count);
       }
-      if (deadline.passed()) {
-        throw new FsException(
-            Errno.ETIMEDOUT, "write buffer of " + chunksMax + " chunks stays full: data not saved");
-      }
-      onPressure.run();
-      awaitFreed(count);
+      return chunks;
+    }
+  }
+
+  private @Nullable List<ByteBuffer> tryTake(int count) {
+    lock.lock();
+    try {
+      return free.size() + chunksMax - allocated >= count ? take(count) : null;
+    } finally {
+      lock.unlock();
     }
   }
 

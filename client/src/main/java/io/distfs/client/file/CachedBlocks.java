@@ -9,6 +9,7 @@ import io.distfs.client.trace.CallTrace;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.FileMap;
+import io.distfs.shared.fs.Location;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.inspect.WaitReason;
 import io.distfs.shared.metrics.Metrics;
@@ -52,6 +53,11 @@ public final class CachedBlocks implements AutoCloseable {
   private final BlockCache cache;
   private final Executor background;
   private final Supplier<Duration> patience;
+  private final ReadBudget fromServers = new ReadBudget(() -> Scheduler.current().nanos());
+
+  /** Apart, so that an unreachable object store holds up no other reads. */
+  private final ReadBudget fromStores = new ReadBudget(() -> Scheduler.current().nanos());
+
   private final SpansAhead ahead =
       new SpansAhead(
           new PrefetchLimit(
@@ -110,7 +116,9 @@ public final class CachedBlocks implements AutoCloseable {
       }
       if (got == 0) {
         CallTrace.expect(WaitReason.BLOCK_READ);
-        got = readMissing(target, at, sequential, patienceSince(began));
+        got =
+            readMissing(
+                target, at, sequential, Duration.ofNanos(Scheduler.current().nanos() - began));
       }
       at += got;
     }
@@ -131,7 +139,12 @@ public final class CachedBlocks implements AutoCloseable {
         SpanPlanner.plan(missing.stream().map(Target::slice).toList())) {
       long began = Scheduler.current().nanos();
       SpanAhead span = new SpanAhead(ranges);
-      boolean isComplete = fetch(span, patienceSince(began - spent.toNanos()));
+      boolean isComplete =
+          budget(span.parts().getFirst().slice().block())
+              .run(
+                  SPAN_BYTES,
+                  stalled -> fetch(span, patienceAfter(spent.plus(stalled))),
+                  Boolean::booleanValue);
       for (SpanAhead.Part part : span.parts()) {
         for (Target target : byBlock.getOrDefault(part.slice().block().block(), List.of())) {
           if (part.has(target.offset) && target.slice().end() <= part.slice().end()) {
@@ -322,17 +335,26 @@ public final class CachedBlocks implements AutoCloseable {
   }
 
   /** A reader that has waited for a failed prefetch does not wait for a whole deadline again. */
-  private Duration patienceSince(long beganNanos) {
-    Duration left = patience.get().minusNanos(Scheduler.current().nanos() - beganNanos);
+  private Duration patienceAfter(Duration spent) {
+    Duration left = patience.get().minus(spent);
     return left.compareTo(PATIENCE_MIN) > 0 ? left : PATIENCE_MIN;
   }
 
-  private int readMissing(Target target, int at, boolean sequential, Duration limit) {
+  private ReadBudget budget(BlockInfo block) {
+    return block.location() instanceof Location.Stored ? fromStores : fromServers;
+  }
+
+  private int readMissing(Target target, int at, boolean sequential, Duration spent) {
     BlockInfo block = target.block;
     ByteBuffer destination = target.destination;
     int spanEnd = Math.min(target.usefulEnd, (at / SPAN_BYTES + 1) * SPAN_BYTES);
     int want = sequential ? spanEnd - at : Math.min(spanEnd - at, destination.remaining());
-    try (BlockRange range = client.read(block, at, want, limit)) {
+    try (BlockRange range =
+        budget(block)
+            .run(
+                want,
+                stalled -> client.read(block, at, want, patienceAfter(spent.plus(stalled))),
+                _ -> true)) {
       boolean more = range.payload().bytes() > destination.remaining();
       int copied = range.copy(at, destination);
       if (more || !sequential) {

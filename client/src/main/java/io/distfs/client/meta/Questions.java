@@ -1,5 +1,6 @@
 package io.distfs.client.meta;
 
+import io.distfs.client.call.ConcurrencyLimit;
 import io.distfs.client.call.MetaCalls;
 import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.ClientClock;
@@ -29,6 +30,16 @@ final class Questions {
   private static final int BACKOFF_MILLIS_FIRST = 10;
   private static final int BACKOFF_MILLIS_MAX = 200;
 
+  /**
+   * A connection carries 2,048 calls, and commands and keep-alives must find room among them.
+   * Queries that the leader holds back move to the smaller limit, so that new ones pass them.
+   */
+  private static final int FIRST_ATTEMPTS_MAX = 1536;
+
+  private static final int REPEATS_MAX = 256;
+
+  private final ConcurrencyLimit firstAttempts = new ConcurrencyLimit(FIRST_ATTEMPTS_MAX);
+  private final ConcurrencyLimit repeats = new ConcurrencyLimit(REPEATS_MAX);
   private final MetaCalls calls;
   private final LeaderFinder leaders;
   private final ClientClock clock;
@@ -46,34 +57,37 @@ final class Questions {
     Deadline end = Deadline.in(clock, deadline);
     int backoffMillis = BACKOFF_MILLIS_FIRST;
     HostPort slow = null;
-    while (true) {
-      HostPort leader = leaders.await(end);
-      CallTrace.expect(WaitReason.QUERY);
+    for (ConcurrencyLimit attempts = firstAttempts; ; attempts = repeats) {
       FsException failure;
-      try {
-        Duration limit =
-            end.leftAtMost(
-                leaders.timeout(leader, leader.equals(slow) ? REPEAT_LIMIT : ATTEMPT_LIMIT));
-        // A large response outlasts the attempt's limit as long as it keeps arriving.
-        Answer answer =
-            Waiting.on(
-                calls.query(leader, query, limit),
-                end.leftAtMost(deadline).plusMillis(500),
-                "query");
-        if (answer instanceof Answer.Refused refused) {
-          throw new FsException(refused.errno(), describe(query));
+      CallTrace.expect(WaitReason.QUERY);
+      try (var _ = attempts.acquire(1)) {
+        HostPort leader = leaders.await(end);
+        CallTrace.expect(WaitReason.QUERY);
+        try {
+          Duration limit =
+              end.leftAtMost(
+                  leaders.timeout(leader, leader.equals(slow) ? REPEAT_LIMIT : ATTEMPT_LIMIT));
+          // A large response outlasts the attempt's limit as long as it keeps arriving.
+          Answer answer =
+              Waiting.on(
+                  calls.query(leader, query, limit),
+                  end.leftAtMost(deadline).plusMillis(500),
+                  "query");
+          if (answer instanceof Answer.Refused refused) {
+            throw new FsException(refused.errno(), describe(query));
+          }
+          return answer;
+        } catch (NotLeaderException e) {
+          leaders.redirected(leader, e.leader());
+          failure = new FsException(Errno.EHOSTDOWN, "no leader", e);
+        } catch (FsException e) {
+          if (!Retry.isWorthwhile(e.errno())) {
+            throw e;
+          }
+          leaders.failed(leader, e);
+          slow = e.errno() == Errno.ETIMEDOUT ? leader : slow;
+          failure = e;
         }
-        return answer;
-      } catch (NotLeaderException e) {
-        leaders.redirected(leader, e.leader());
-        failure = new FsException(Errno.EHOSTDOWN, "no leader", e);
-      } catch (FsException e) {
-        if (!Retry.isWorthwhile(e.errno())) {
-          throw e;
-        }
-        leaders.failed(leader, e);
-        slow = e.errno() == Errno.ETIMEDOUT ? leader : slow;
-        failure = e;
       }
       if (end.passed()) {
         throw new FsException(
