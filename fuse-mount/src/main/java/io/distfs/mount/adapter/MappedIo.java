@@ -16,6 +16,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,17 +31,18 @@ public final class MappedIo implements AutoCloseable {
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(250);
   private static final Set<Errno> OUTAGE = Set.of(Errno.ETIMEDOUT, Errno.EHOSTDOWN, Errno.EAGAIN);
 
-  /**
-   * Further requests are retried by their worker. A read holds one page; a write holds up to 1 MiB,
-   * and the kernel keeps at most 64 of those in flight.
-   */
+  /** Further requests are retried by their worker. A read holds one page. */
   private static final int DEFERRED_MAX = 4096;
+
+  /** Likewise for writes, each of which holds up to 1 MiB of the heap. */
+  private static final int DEFERRED_WRITES_MAX = 64;
 
   private final Vfs vfs;
   private final LeasedKernel leased;
   private final PageReads reads;
   private final PageCallers callers;
   private final Semaphore deferred = new Semaphore(DEFERRED_MAX);
+  private final Semaphore deferredWrites = new Semaphore(DEFERRED_WRITES_MAX);
   private final ExecutorService threads = Scheduler.current().newThreadPerTaskExecutor();
 
   /** Responds to one FUSE request, from any thread. */
@@ -89,6 +91,7 @@ public final class MappedIo implements AutoCloseable {
             request.file, request.thread, request.offset, ByteBuffer.wrap(page), response);
     defer(
         request,
+        deferred.tryAcquire() ? deferred : null,
         isFault,
         () -> {
           reads.pause(read, RETRY_INTERVAL);
@@ -112,14 +115,15 @@ public final class MappedIo implements AutoCloseable {
     if (attempt(() -> buffer(request, data.duplicate()))) {
       return;
     }
-    byte[] copy = new byte[data.remaining()];
-    data.get(copy);
+    boolean leavesWorker = deferredWrites.tryAcquire();
+    ByteBuffer pages = leavesWorker ? ByteBuffer.allocate(data.remaining()).put(data).flip() : data;
     defer(
         request,
+        leavesWorker ? deferredWrites : null,
         () -> true,
         () -> {
           Waiting.pause(RETRY_INTERVAL);
-          buffer(request, ByteBuffer.wrap(copy));
+          buffer(request, pages.duplicate());
         });
   }
 
@@ -143,9 +147,14 @@ public final class MappedIo implements AutoCloseable {
     request.response.written(count);
   }
 
-  private void defer(Request request, BooleanSupplier mustSucceed, Runnable operation) {
+  /** Retries on another thread and then releases the permit; without one, on this thread. */
+  private void defer(
+      Request request,
+      @Nullable Semaphore permit,
+      BooleanSupplier mustSucceed,
+      Runnable operation) {
     PageCallers.Watch watch = callers.watch(request.unique, request.thread);
-    if (!deferred.tryAcquire()) {
+    if (permit == null) {
       retry(request, watch, mustSucceed, operation);
       return;
     }
@@ -155,7 +164,7 @@ public final class MappedIo implements AutoCloseable {
               try {
                 retry(request, watch, mustSucceed, operation);
               } finally {
-                deferred.release();
+                permit.release();
               }
             }));
   }
@@ -202,7 +211,8 @@ public final class MappedIo implements AutoCloseable {
 
   /** Whether no request waits here. */
   boolean isIdle() {
-    return deferred.availablePermits() == DEFERRED_MAX;
+    return deferred.availablePermits() == DEFERRED_MAX
+        && deferredWrites.availablePermits() == DEFERRED_WRITES_MAX;
   }
 
   /** After the unmount: returns when no thread will respond any more. */

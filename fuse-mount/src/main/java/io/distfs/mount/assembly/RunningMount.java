@@ -5,6 +5,7 @@ import io.distfs.client.vfs.Vfs;
 import io.distfs.mount.adapter.FuseAdapter;
 import io.distfs.mount.direct.DirectMount;
 import io.distfs.mount.monitor.MountMonitoring;
+import io.distfs.mount.point.BackgroundLimit;
 import io.distfs.mount.point.ExitReport;
 import io.distfs.mount.point.MountPoint;
 import io.distfs.mount.point.Unmounter;
@@ -67,6 +68,11 @@ public final class RunningMount {
     parts.monitoring().mounted(device);
     if (report != null) {
       parts.monitoring().whileCleanAndOffline(report::markClean);
+    }
+    BackgroundLimit limit =
+        device != null && parts.fuse() instanceof DirectMount ? BackgroundLimit.of(device) : null;
+    if (limit != null) {
+      parts.monitoring().watchStalledTransfers(limit::adjust);
     }
   }
 

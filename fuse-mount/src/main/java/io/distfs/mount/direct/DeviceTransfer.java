@@ -30,7 +30,7 @@ public final class DeviceTransfer {
       Device device,
       Negotiation negotiation,
       NodeIds nodes,
-      RequestGate gate,
+      Workers workers,
       Dispatcher dispatcher,
       LockWaits waits,
       KernelFiles kernel,
@@ -54,8 +54,8 @@ public final class DeviceTransfer {
    * deadline.
    */
   public void pause(Deadline deadline) {
-    parts.gate.shut();
-    await(deadline, () -> parts.gate.drain() && parts.kernel.isIdle() && parts.waits.withdraw());
+    parts.workers.gate().shut();
+    await(deadline, () -> parts.workers.drain() && parts.kernel.isIdle() && parts.waits.withdraw());
   }
 
   /**
@@ -78,7 +78,7 @@ public final class DeviceTransfer {
   /** Undoes {@link #pause}, also one that has failed. */
   public void resume() {
     parts.waits.resume();
-    parts.gate.open();
+    parts.workers.gate().open();
   }
 
   /** After {@link #pause}: closes this process's descriptor. */
@@ -115,7 +115,7 @@ public final class DeviceTransfer {
    */
   public void begin(InheritedState left) {
     forEach(heads(left.all(StateRecord.Request.class)), parts.dispatcher::handle);
-    parts.gate.open();
+    parts.workers.gate().open();
   }
 
   private static List<MemorySegment> heads(List<StateRecord.Request> requests) {

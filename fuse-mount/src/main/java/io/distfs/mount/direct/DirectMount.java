@@ -114,7 +114,7 @@ public final class DirectMount implements FuseAdapter {
                 device,
                 negotiation,
                 settings.nodes(),
-                workers.gate(),
+                workers,
                 dispatcher,
                 waits,
                 kernel,

@@ -48,6 +48,10 @@ final class Exchange implements AutoCloseable {
   private static final int UNNAMED = -1;
 
   private static final long PAGE_BYTES = 4096;
+
+  /** A page that ends with the header, and the greatest body. */
+  static final long RESPONSE_BYTES = PAGE_BYTES + BODY_BYTES_MAX;
+
   private static final long HEADER_BYTES = OUT_HEADER.byteSize();
 
   private static final long LENGTH = at(IN_HEADER, "len");
@@ -83,16 +87,35 @@ final class Exchange implements AutoCloseable {
 
   /** Memory lives as long as the arena. */
   Exchange(Device device, NodeIds nodes, Arena arena) {
+    this(device, nodes, arena, Buffers.ofWorker(device, arena));
+  }
+
+  private record Buffers(
+      MemorySegment head,
+      MemorySegment request,
+      MemorySegment response,
+      @Nullable MemorySegment slot) {
+    static Buffers ofWorker(Device device, Arena arena) {
+      MemorySegment request = arena.allocate(REQUEST_BYTES, PAGE_BYTES);
+      return new Buffers(
+          request,
+          request,
+          arena.allocate(RESPONSE_BYTES, PAGE_BYTES),
+          device.unanswered().acquireSlot());
+    }
+  }
+
+  private Exchange(Device device, NodeIds nodes, Arena arena, Buffers buffers) {
     this.nodes = nodes;
     this.device = device;
     this.state = LibC.state(arena);
-    this.request = new Fields(arena.allocate(REQUEST_BYTES, PAGE_BYTES));
-    MemorySegment pages = arena.allocate(PAGE_BYTES + BODY_BYTES_MAX, PAGE_BYTES);
+    this.request = new Fields(buffers.head);
+    MemorySegment pages = buffers.response;
     this.answer = new Fields(pages.asSlice(PAGE_BYTES - HEADER_BYTES));
     this.body = new Fields(pages.asSlice(PAGE_BYTES));
-    this.requestBytes = request.memory().asByteBuffer();
+    this.requestBytes = buffers.request.asByteBuffer();
     this.bodyBytes = body.memory().asByteBuffer();
-    this.slot = device.unanswered().acquireSlot();
+    this.slot = buffers.slot;
     MemorySegment rest = request.memory().asSlice(UnansweredRequests.SLOT_BYTES);
     this.vector =
         slot == null
@@ -116,6 +139,24 @@ final class Exchange implements AutoCloseable {
   void load(MemorySegment head) {
     answered = false;
     request.memory().copyFrom(head);
+  }
+
+  /**
+   * The request is about to leave its worker: its bytes, for any thread, until the next is
+   * received.
+   */
+  @SuppressWarnings("restricted") // the same memory, without its confinement
+  MemorySegment lend() {
+    if (slot != null) {
+      record();
+    }
+    return MemorySegment.ofAddress(request.memory().address()).reinterpret(request.intAt(LENGTH));
+  }
+
+  /** Another exchange on this device, for a copy of a lent request. Any thread may call this. */
+  Exchange over(OverflowMemory.Copy copy, MemorySegment response, Arena arena) {
+    return new Exchange(
+        device, nodes, arena, new Buffers(copy.head(), copy.whole(), response, null));
   }
 
   /** Records the request for a successor, until it gets its response. */

@@ -3,6 +3,7 @@ package io.distfs.mount.direct;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -15,6 +16,11 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 final class Leadership {
   private final ReentrantLock lock = new ReentrantLock();
+  private final Condition followed = lock.newCondition();
+
+  /** When a thread last became a follower. */
+  @GuardedBy("lock")
+  private long followedNanos = System.nanoTime();
 
   @GuardedBy("lock")
   private final Deque<Follower> followers = new ArrayDeque<>();
@@ -48,6 +54,7 @@ final class Leadership {
   /** Waits to lead, so long at most. */
   Outcome acquire(Follower self, long nanosMax) {
     self.called = false;
+    long now = System.nanoTime();
     lock.lock();
     try {
       if (over) {
@@ -58,10 +65,12 @@ final class Leadership {
         return Outcome.LEADS;
       }
       followers.addFirst(self);
+      followedNanos = now;
+      followed.signal();
     } finally {
       lock.unlock();
     }
-    long end = System.nanoTime() + nanosMax;
+    long end = now + nanosMax;
     while (!self.called) {
       long left = end - System.nanoTime();
       if (left <= 0 && leaves(self)) {
@@ -77,6 +86,28 @@ final class Leadership {
     lock.lock();
     try {
       return followers.remove(self);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /**
+   * Whether a follower could take the lead. Waits for one until so long after the last has come.
+   */
+  boolean awaitFollower(long intervalNanos) {
+    lock.lock();
+    try {
+      while (followers.isEmpty()) {
+        long left = followedNanos + intervalNanos - System.nanoTime();
+        if (left <= 0) {
+          return false;
+        }
+        long _ = followed.awaitNanos(left);
+      }
+      return true;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
     } finally {
       lock.unlock();
     }

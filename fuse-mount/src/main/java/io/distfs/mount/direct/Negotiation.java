@@ -6,6 +6,7 @@ import static io.distfs.mount.direct.KernelStructs.at;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
+import io.distfs.mount.point.BackgroundLimit;
 import io.distfs.mount.state.MountIdentity;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -43,7 +44,7 @@ record Negotiation(int minor, Set<Feature> features, int requestBytes) {
   private static final long INIT_IN_BYTES_MIN = 16;
 
   /** Readahead and asynchronous requests that the kernel keeps in flight. */
-  private static final int BACKGROUND_MAX = 64;
+  private static final int BACKGROUND_MAX = BackgroundLimit.USUAL;
 
   /** Since 7.43 it follows the 32 bits of max_stack_depth; older headers call both unused. */
   private static final long REQUEST_TIMEOUT = at(INIT_OUT, "unused") + Integer.BYTES;

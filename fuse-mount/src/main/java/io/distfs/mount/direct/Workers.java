@@ -35,10 +35,15 @@ final class Workers {
   private static final int LEADERS = 1;
 
   /**
-   * Most threads, whatever the setting says. More are made when all wait, for servers mostly: else
-   * nobody would read of interrupts, nor what memory can answer. Each takes 2 MiB.
+   * How many workers may wait, unless the setting is higher. Each takes 2 MiB. One more keeps
+   * reading, and passes requests to {@link OverflowRequests}.
    */
-  private static final int THREADS_MAX = 64;
+  private static final int WAITING_MAX = 64;
+
+  /**
+   * While workers become free this often, the mount is busy and not stalled, and needs no overflow.
+   */
+  private static final long PROGRESS_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
   private static final long IDLE_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
@@ -55,6 +60,8 @@ final class Workers {
   private final Leadership leadership = new Leadership(LEADERS);
   private final RequestGate gate = new RequestGate();
   private final int threadCount;
+  private final int threadsMax;
+  private final OverflowRequests overflow;
   private final AtomicInteger threads;
   private final AtomicInteger started = new AtomicInteger();
   private final CountDownLatch ended = new CountDownLatch(1);
@@ -84,12 +91,20 @@ final class Workers {
     this.dispatch = dispatch;
     this.killed = killed;
     this.threadCount = counts.threads();
+    this.threadsMax = Math.max(WAITING_MAX, threadCount) + 1;
+    this.overflow =
+        new OverflowRequests(killed, (exchange, slot) -> serve(exchange, slot, dispatch));
     this.spareCores = new Semaphore(Math.min(counts.busyMax(), threadCount) - 1);
     this.threads = new AtomicInteger(threadCount);
   }
 
   RequestGate gate() {
     return gate;
+  }
+
+  /** As {@link RequestGate#drain}, and also for the requests that have overflowed. */
+  boolean drain() {
+    return gate.drain() && overflow.isIdle();
   }
 
   /** They read once the {@link #gate} is open. */
@@ -120,8 +135,7 @@ final class Workers {
 
   /** One more, if there may be: every worker waits for something. */
   private void reinforce() {
-    int max = Math.max(THREADS_MAX, threadCount);
-    if (threads.getAndUpdate(now -> now < max ? now + 1 : now) >= max) {
+    if (threads.getAndUpdate(now -> now < threadsMax ? now + 1 : now) >= threadsMax) {
       return;
     }
     try {
@@ -167,6 +181,7 @@ final class Workers {
         leadership.end(); // this one ends with the mount, or with an error that ends it
         stopped = true;
         if (threads.decrementAndGet() == 0) {
+          overflow.awaitIdle();
           ended.countDown();
         }
       }
@@ -174,7 +189,7 @@ final class Workers {
   }
 
   /** One thread's part. Confined to it. */
-  private final class Worker {
+  private final class Worker implements Dispatch {
     private final Exchange exchange;
     private final KilledCallers.Slot slot;
     private final Leadership.Follower follower = new Leadership.Follower();
@@ -213,7 +228,9 @@ final class Workers {
         int received = exchange.receive();
         if (received >= 0) {
           pass.beginWork();
-          handle();
+          if (!mustKeepReading() || !overflow.tryServe(exchange)) {
+            serve(exchange, slot, this);
+          }
           pass.end();
         } else if (!isTransient(-received)) {
           if (-received != Errno.ENODEV.number()) {
@@ -236,29 +253,49 @@ final class Workers {
       }
     }
 
-    private void handle() {
-      slot.begin(exchange.unique(), exchange.pid(), asks(exchange.opcode()));
+    /** Whether the request could leave the device without a reader. */
+    private boolean mustKeepReading() {
+      return threads.get() >= threadsMax
+          && mayWait(exchange.opcode())
+          && !leadership.awaitFollower(PROGRESS_NANOS);
+    }
+
+    @Override
+    public void handle(Exchange exchange) {
       boolean hasSpareCore = isLong(exchange) && spareCores.tryAcquire();
       try {
         if (hasSpareCore && device.hasRequest()) {
           handLeadOn();
         }
         dispatch.handle(exchange);
-      } catch (RuntimeException | Error e) {
-        // The top of a request: going further would leave the caller waiting and end the mount for
-        // all, for what may pass (a thread that cannot be started) or concern one request only.
-        boolean asksForName = exchange.opcode() == Opcodes.LOOKUP;
-        Errno errno = asksForName ? FailedLookups.UNJUDGED : Errno.EIO;
-        LOG.error(
-            "request {} failed unexpectedly; the caller gets {}", exchange.opcode(), errno, e);
-        exchange.errorUnlessAnswered(errno);
       } finally {
-        slot.end();
         if (hasSpareCore) {
           spareCores.release();
         }
       }
     }
+  }
+
+  private static void serve(Exchange exchange, KilledCallers.Slot slot, Dispatch dispatch) {
+    slot.begin(exchange.unique(), exchange.pid(), asks(exchange.opcode()));
+    try {
+      dispatch.handle(exchange);
+    } catch (RuntimeException | Error e) {
+      // The top of a request: going further would leave the caller waiting and end the mount for
+      // all, for what may pass (a thread that cannot be started) or concern one request only.
+      boolean asksForName = exchange.opcode() == Opcodes.LOOKUP;
+      Errno errno = asksForName ? FailedLookups.UNJUDGED : Errno.EIO;
+      LOG.error("request {} failed unexpectedly; the caller gets {}", exchange.opcode(), errno, e);
+      exchange.errorUnlessAnswered(errno);
+    } finally {
+      slot.end();
+    }
+  }
+
+  private static boolean mayWait(int opcode) {
+    return opcode != Opcodes.INTERRUPT
+        && opcode != Opcodes.FORGET
+        && opcode != Opcodes.BATCH_FORGET;
   }
 
   /** These may block at any time, so no later request relies on their order. */

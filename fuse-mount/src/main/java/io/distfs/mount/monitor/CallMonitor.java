@@ -39,6 +39,12 @@ public final class CallMonitor implements CallTrace.Listener {
    */
   private static final long CAUSE_VALID_NANOS = TimeUnit.SECONDS.toNanos(3);
 
+  /**
+   * Longer than for reads: more writes in flight cost memory, and only lengthen a slow link's
+   * queue.
+   */
+  private static final long WRITE_STALLED_NANOS = TimeUnit.SECONDS.toNanos(2);
+
   private static final int LISTED_MAX = 256;
   private static final int WATCHERS_MAX = 8;
 
@@ -134,6 +140,18 @@ public final class CallMonitor implements CallTrace.Listener {
   boolean waitsForServers() {
     return waiting.keySet().stream()
         .anyMatch(call -> isBlocked(call) && call.waitingFor() != WaitReason.LOCK);
+  }
+
+  int stalledTransfers() {
+    return (int) waiting.keySet().stream().filter(CallMonitor::isStalledTransfer).count();
+  }
+
+  private static boolean isStalledTransfer(CallTrace call) {
+    return switch (OperationNames.of(call.operation())) {
+      case "read", "release" -> call.ageNanos() >= BLOCKED_NANOS;
+      case "write" -> call.ageNanos() >= WRITE_STALLED_NANOS;
+      default -> false;
+    };
   }
 
   MountCalls calls() {

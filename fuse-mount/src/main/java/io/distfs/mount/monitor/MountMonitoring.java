@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -112,6 +113,19 @@ public final class MountMonitoring implements AutoCloseable {
     var _ =
         timer.scheduleWithFixedDelay(
             check, 0, MountReporter.TICK.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  /**
+   * Periodically reports how many calls are stalled, of the kinds that the kernel may send in the
+   * background.
+   */
+  public void watchStalledTransfers(IntConsumer listener) {
+    var _ =
+        timer.scheduleWithFixedDelay(
+            () -> listener.accept(calls.stalledTransfers()),
+            0,
+            MountReporter.TICK.toMillis(),
+            TimeUnit.MILLISECONDS);
   }
 
   /** Applies reloaded settings; throws EINVAL, and changes nothing, if they are unusable. */

@@ -1,7 +1,9 @@
 package io.distfs.mount.direct;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.distfs.client.call.Waiting;
 import io.distfs.mount.adapter.KilledCallers;
 import io.distfs.mount.adapter.NodeIds;
 import io.distfs.mount.point.DescriptorSocket;
@@ -10,7 +12,10 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.time.Duration;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -47,6 +52,60 @@ class WorkersTest {
 
       assertThat(workers.awaitEnd(Duration.ofSeconds(20))).isTrue();
       assertThat(second).isCompletedWithValue(true);
+    }
+  }
+
+  @Test
+  void requestsBeginInOrderWhileThousandsWaitAndTheEndAwaitsThem() throws InterruptedException {
+    int count = 2000;
+    Queue<Long> begun = new ConcurrentLinkedQueue<>();
+    CountDownLatch others = new CountDownLatch(count - 1);
+    CompletableFuture<Void> interrupt = new CompletableFuture<>();
+    CompletableFuture<Void> last = new CompletableFuture<>();
+    Workers.Dispatch dispatch =
+        exchange -> {
+          if (exchange.opcode() == Opcodes.INTERRUPT) {
+            interrupt.complete(null);
+            return;
+          }
+          begun.add(exchange.unique());
+          Waiting.until(exchange.unique() == count ? last : interrupt);
+          others.countDown();
+        };
+    DescriptorSocket.Pair pair = DescriptorSocket.pair(DescriptorSocket.Type.PACKETS);
+    try (DescriptorSocket device = pair.ours();
+        KilledCallers killed = new KilledCallers((_, _) -> {})) {
+      Workers workers =
+          new Workers(
+              new Device(device.descriptor()),
+              new NodeIds(InodeId.ROOT),
+              dispatch,
+              killed,
+              new Workers.Counts(2, 1));
+      workers.start();
+      workers.gate().open();
+      Thread _ = Thread.ofPlatform().daemon().start(() -> sendAndInterrupt(pair.theirs(), count));
+
+      assertThat(others.await(60, TimeUnit.SECONDS)).isTrue();
+      assertThat(List.copyOf(begun)).hasSize(count).isSorted();
+      await().atMost(Duration.ofSeconds(60)).until(workers::hasStopped);
+      assertThat(workers.awaitEnd(Duration.ZERO)).isFalse();
+      last.complete(null);
+      assertThat(workers.awaitEnd(Duration.ofSeconds(60))).isTrue();
+    }
+  }
+
+  private static void sendAndInterrupt(DescriptorSocket kernel, int count) {
+    try (kernel) {
+      for (long unique = 1; unique <= count; unique++) {
+        kernel.send(
+            ByteBuffer.wrap(request(Opcodes.GETATTR))
+                .order(ByteOrder.nativeOrder())
+                .putLong(8, unique)
+                .array(),
+            List.of());
+      }
+      kernel.send(request(Opcodes.INTERRUPT), List.of());
     }
   }
 
