@@ -343,7 +343,7 @@ public final class AdminClient implements AutoCloseable {
         new RetryPolicy(
             Set.of(Errno.ETIMEDOUT), Duration.ZERO, ClientSettings.OPERATION_DEADLINE_DEFAULT),
         () -> leader(clusterState()).address(),
-        leader -> ask(leader, MetadataRpcs.QUERY, query),
+        (leader, _) -> ask(leader, MetadataRpcs.QUERY, query),
         (leader, _) -> rpc.link().accepts(leader));
   }
 

@@ -130,7 +130,7 @@ public final class AdminSession implements AutoCloseable {
     return AdminRetries.atLeader(
         new RetryPolicy(retried, Duration.ZERO, RetryPolicy.NO_LIMIT),
         this::awaitLeader,
-        this::flushMountsAt,
+        (leader, _) -> flushMountsAt(leader),
         (_, attempt) -> attempt < FLUSH_ATTEMPTS_MAX);
   }
 

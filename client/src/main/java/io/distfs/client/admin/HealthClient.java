@@ -14,7 +14,6 @@ import io.distfs.shared.transport.MonitoringRpcs;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 
 /** Asks a cluster for its health. Internal: not part of the supported client API. Stateless. */
@@ -89,12 +88,10 @@ public final class HealthClient {
 
   private static ClusterSummary summary(
       AdminClient client, BiFunction<ClusterState, FsException, ClusterSummary> ofFailingLeader) {
-    AtomicInteger attempts = new AtomicInteger();
     return AdminRetries.atLeader(
         RETRIES,
         client::clusterState,
-        found ->
-            attempt(client, found, attempts.incrementAndGet() == ATTEMPTS_MAX, ofFailingLeader),
+        (found, attempt) -> attempt(client, found, attempt == ATTEMPTS_MAX, ofFailingLeader),
         (_, attempt) -> attempt < ATTEMPTS_MAX);
   }
 
