@@ -87,14 +87,7 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   private static OptionalDouble metric(ServerAssembly server, String series) {
-    String prefix = "distfs_" + series + " ";
-    return server
-        .metrics()
-        .scrape()
-        .lines()
-        .filter(line -> line.startsWith(prefix))
-        .mapToDouble(line -> Double.parseDouble(line.substring(prefix.length())))
-        .findAny();
+    return ServerReadings.metric(server.metrics().scrape(), series);
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.distfs.benchmark.aged.TaskRounds;
 import io.distfs.benchmark.apply.AgedFiles;
 import io.distfs.benchmark.apply.StoredFiles;
 import io.distfs.benchmark.cluster.LocalCluster;
+import io.distfs.benchmark.cluster.ServerReadings;
 import io.distfs.client.DistfsFilesystem;
 import io.distfs.server.cluster.FolderLayout;
 import io.distfs.server.store.RocksDbMetaStore;
@@ -73,7 +74,7 @@ public final class SizingBench {
           int millions)
       throws IOException {
     Path directory = Files.createTempDirectory("sizing-bench");
-    long before = residentBytes();
+    long before = ServerReadings.residentBytes(ProcessHandle.current());
     try (RocksDbMetaStore store = RocksDbMetaStore.open(directory, StoreSettings.DEFAULT)) {
       StoredFiles files = new StoredFiles(store);
       for (int made = 1; made <= millions; made++) {
@@ -84,7 +85,7 @@ public final class SizingBench {
             "%d million files: %.0f MiB of heap, %.0f MiB outside it%n",
             made,
             ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed() / MIB,
-            (residentBytes() - before) / MIB);
+            (ServerReadings.residentBytes(ProcessHandle.current()) - before) / MIB);
       }
     } finally {
       DirectoryTree.delete(directory);
@@ -188,7 +189,7 @@ public final class SizingBench {
           int seconds,
       @Option(names = "--verify", description = "Also verify the metadata.") boolean verifies)
       throws IOException, InterruptedException {
-    long resident = residentBytes();
+    long resident = ServerReadings.residentBytes(ProcessHandle.current());
     long began = System.nanoTime();
     try (AgedServer server = new AgedServer(directory)) {
       server.awaitReady();
@@ -223,7 +224,7 @@ public final class SizingBench {
     return "%.0f MiB of heap, %.0f MiB outside it; %.0f s of CPU so far"
         .formatted(
             ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed() / MIB,
-            (residentBytes() - residentBefore) / MIB,
+            (ServerReadings.residentBytes(ProcessHandle.current()) - residentBefore) / MIB,
             cpuSeconds());
   }
 
@@ -274,15 +275,5 @@ public final class SizingBench {
     try (Stream<Path> files = Files.walk(directory)) {
       return files.mapToLong(file -> file.toFile().length()).sum();
     }
-  }
-
-  /** The launcher touches the whole heap at the start, so a difference is memory outside it. */
-  private static long residentBytes() throws IOException {
-    String line =
-        Files.readAllLines(Path.of("/proc/self/status")).stream()
-            .filter(each -> each.startsWith("RssAnon:"))
-            .findAny()
-            .orElseThrow();
-    return Long.parseLong(line.replaceAll("\\D", "")) << 10;
   }
 }

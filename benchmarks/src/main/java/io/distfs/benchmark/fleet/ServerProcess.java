@@ -1,5 +1,6 @@
 package io.distfs.benchmark.fleet;
 
+import io.distfs.benchmark.cluster.ServerReadings;
 import io.distfs.shared.cluster.HostPort;
 import java.io.IOException;
 import java.net.URI;
@@ -104,15 +105,9 @@ final class ServerProcess {
       throw new IOException("server " + id + " sends no metrics: " + response.body());
     }
     return new ServerSample(
-        response.body(), process.info().totalCpuDuration().orElseThrow(), residentBytes());
-  }
-
-  /** Without the mapped block files, which are page cache. */
-  private long residentBytes() throws IOException {
-    return Files.readAllLines(Path.of("/proc/" + process.pid() + "/status")).stream()
-        .filter(line -> line.startsWith("RssAnon:"))
-        .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")) << 10)
-        .sum();
+        response.body(),
+        process.info().totalCpuDuration().orElseThrow(),
+        ServerReadings.residentBytes(process.toHandle()));
   }
 
   void kill() {

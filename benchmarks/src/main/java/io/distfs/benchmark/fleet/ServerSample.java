@@ -1,5 +1,6 @@
 package io.distfs.benchmark.fleet;
 
+import io.distfs.benchmark.cluster.ServerReadings;
 import java.time.Duration;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -13,15 +14,15 @@ record ServerSample(String metrics, Duration cpu, long residentBytes) {
           Pattern.MULTILINE);
 
   boolean isLeader() {
-    return value("raft_is_leader") == 1;
+    return ServerReadings.metric(metrics, "raft_is_leader").orElseThrow() == 1;
   }
 
   long term() {
-    return value("raft_term");
+    return (long) ServerReadings.metric(metrics, "raft_term").orElseThrow();
   }
 
   long commands() {
-    return value("commit_commands_total");
+    return (long) ServerReadings.metric(metrics, "commit_commands_total").orElseThrow();
   }
 
   /** Those that it has served, by kind. */
@@ -30,16 +31,6 @@ record ServerSample(String metrics, Duration cpu, long residentBytes) {
         .matcher(metrics)
         .results()
         .collect(Collectors.toMap(found -> found.group(1), found -> parse(found.group(2))));
-  }
-
-  private long value(String name) {
-    String prefix = "distfs_" + name + " ";
-    return metrics
-        .lines()
-        .filter(line -> line.startsWith(prefix))
-        .map(line -> parse(line.substring(prefix.length())))
-        .findAny()
-        .orElseThrow(() -> new IllegalStateException("no metric " + name));
   }
 
   private static long parse(String number) {
