@@ -102,6 +102,7 @@ public final class MetadataServices {
         new MutationService(
             context, new MutationService.Parts(sessions, space, lockAdmission, pace, desk.gate()));
     queries = new QueryService(context, desk, space, lockAdmission);
+    desk.afterRound(expiry::endStaleWriters);
     state.onApplied(expiry::applied);
     state.onLeadership(new TermChanges());
 

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -181,6 +182,11 @@ public final class LeaseTable {
     Set<SessionId> taken = Ordered.copyOf(contended);
     contended.clear();
     return taken;
+  }
+
+  /** Those that {@link #takeContended} would return now, and that pass a filter. */
+  public List<SessionId> contended(Predicate<SessionId> filter) {
+    return contended.stream().filter(filter).sorted().toList();
   }
 
   /** Whether another session has a write lease of one of these, and its keep-alives are late. */

@@ -54,6 +54,7 @@ public final class LeaseDesk {
   private final AtomicInteger reasons = new AtomicInteger();
 
   private volatile List<AwaitedMount> awaited = List.of();
+  private volatile Runnable afterRound = () -> {};
 
   /** What is let in goes to the batcher; rounds run on an executor, which may reject. */
   public LeaseDesk(MetadataContext context, Batcher batcher, Predicate<SessionId> isStale) {
@@ -70,6 +71,11 @@ public final class LeaseDesk {
     this.barrier = new FlushBarrier(leases, isStale);
     state.onApplied(this::applied);
     state.onApplied((_, _) -> recallForQuotas(state.quotaRecalls()));
+  }
+
+  /** Sets a task that follows each round, and so each new wait for a lease. It must not block. */
+  public void afterRound(Runnable task) {
+    afterRound = task;
   }
 
   public Leases leases() {
@@ -289,6 +295,7 @@ public final class LeaseDesk {
         barrier.look(nanoClock.getAsLong());
         line.look(nanoClock.getAsLong());
         questions.look(nanoClock.getAsLong());
+        afterRound.run();
       } while (reasons.addAndGet(-seen) > 0);
     } catch (FsException e) {
       LOG.warn("cannot process lease waiters: {}", e.getMessage());

@@ -140,7 +140,7 @@ public final class SessionExpiry {
           facts.sessions().stream().map(SessionIdentity::session).collect(Collectors.toSet());
       List<SessionId> overdue = watch.overdue(alive, nowNanos, timeoutNanos);
       watch.revoked().forEach(this::proposeExpiry); // abandoned, or the first attempt failed
-      contended.forEach(session -> end(session, "another client needs one of its write leases"));
+      contended.forEach(this::endWriter);
       readOnly.surplus().forEach(session -> end(session, "read-only sessions are running short"));
       deadlines
           .overdue(readOnly.all(), snapshot, spaceIsShort.test(snapshot), nowNanos, timeoutNanos)
@@ -161,6 +161,24 @@ public final class SessionExpiry {
             .forEach(this::end);
       }
     }
+  }
+
+  /** Ends the stale sessions whose write leases a request waits for, ahead of the next round. */
+  public void endStaleWriters() {
+    List<SessionId> writers =
+        watch.hasStale() ? leases.with(table -> table.contended(watch::isStale)) : null;
+    if (writers == null || writers.isEmpty()) {
+      return;
+    }
+    try (MetaStore.Snapshot snapshot = state.snapshot()) {
+      // A command that was in flight may have cleared a mark since the last round.
+      Set<SessionId> marked = new StateFacts(snapshot).staleSessions().keySet();
+      writers.stream().filter(marked::contains).forEach(this::endWriter);
+    }
+  }
+
+  private void endWriter(SessionId session) {
+    end(session, "another client needs one of its write leases");
   }
 
   /**
