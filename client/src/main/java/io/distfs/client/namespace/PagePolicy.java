@@ -3,9 +3,12 @@ package io.distfs.client.namespace;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.shared.cache.LruMap;
 import io.distfs.shared.fs.FileName;
+import io.distfs.shared.fs.FileType;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.runtime.Scheduler;
+import java.util.ArrayDeque;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * page along too. Each page is on trial: one is in vain when fewer than two names of it are looked
  * up besides the one asked for. Then the directory's next name brings none, and a few in vain in a
  * row end those of first names.
+ *
+ * <p>A page leases entries that other mounts may be changing. So two patterns are no walk: repeated
+ * lookups of the same few names, and paths through a few subdirectories.
  */
 final class PagePolicy {
   /** First page and largest page. */
@@ -36,12 +42,33 @@ final class PagePolicy {
   /** Most that is on credit: so many pages in vain, one after the other, end it. */
   private static final int CREDIT_MAX = 3;
 
+  private static final int RECENT_NAMES_MAX = 4;
+
   private static final long NONE = 0;
+
+  /** The lookups that the leader has served in one directory. */
+  private static final class History {
+    final Queue<FileName> recent = new ArrayDeque<>(RECENT_NAMES_MAX + 1);
+    int streak;
+
+    /** Records a name that was found; whether it suggests a walk. */
+    boolean add(FileName name, FileType type) {
+      if (recent.contains(name)) {
+        return false;
+      }
+      recent.add(name);
+      if (recent.size() <= RECENT_NAMES_MAX) {
+        return type != FileType.DIRECTORY;
+      }
+      recent.remove();
+      return true;
+    }
+  }
 
   private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
-  private final LruMap<InodeId, Integer> foundInRow =
+  private final LruMap<InodeId, History> histories =
       new LruMap<>(DIRECTORIES_MAX, LruMap.Use.INSERTION);
 
   /** How many pages may be fetched at the first name of a directory. */
@@ -70,14 +97,17 @@ final class PagePolicy {
       if (directory.value() == onTrial && !arrived) {
         return 0; // its page is under way
       }
-      endTrial(directory);
-      Integer streak = foundInRow.get(directory);
-      int entries = streak == null ? (credit > 0 ? ENTRIES_MIN : 0) : entries(streak);
+      History history = histories.get(directory);
+      if (history != null && history.recent.contains(name)) {
+        return 0;
+      }
+      endTrial(directory, history);
+      int entries = history == null ? (credit > 0 ? ENTRIES_MIN : 0) : entries(history.streak);
       if (entries > 0) {
         used.set(0);
         asked = name;
         arrived = false;
-        ofFirstName = streak == null;
+        ofFirstName = history == null;
         onTrial = directory.value();
       }
       return entries;
@@ -93,27 +123,32 @@ final class PagePolicy {
   }
 
   @GuardedBy("lock")
-  private void endTrial(InodeId next) {
+  private void endTrial(InodeId next, @Nullable History history) {
     if (onTrial != NONE && arrived) {
       boolean inVain = used.get() < USED_MIN;
       if (ofFirstName) {
         credit = inVain ? credit - 1 : CREDIT_MAX;
       }
-      if (inVain && next.value() == onTrial) {
-        foundInRow.put(next, 0);
+      if (inVain && next.value() == onTrial && history != null) {
+        history.streak = 0;
       }
     }
     onTrial = NONE;
   }
 
-  /** A name of the directory was asked for, and found or not. */
-  void answered(InodeId directory, boolean found) {
+  /** A name of the directory was asked for; the type is null if it was not found. */
+  void answered(InodeId directory, FileName name, @Nullable FileType type) {
     lock.lock();
     try {
-      int streak = found ? Math.min(STREAK_MAX, foundInRow.getOrDefault(directory, 0) + 1) : 0;
-      foundInRow.putLast(directory, streak);
-      if (streak == STREAK_MIN) {
-        credit = CREDIT_MAX;
+      History history = Objects.requireNonNullElseGet(histories.get(directory), History::new);
+      histories.putLast(directory, history);
+      if (type == null) {
+        history.streak = 0;
+      } else if (history.add(name, type)) {
+        history.streak = Math.min(STREAK_MAX, history.streak + 1);
+        if (history.streak == STREAK_MIN) {
+          credit = CREDIT_MAX;
+        }
       }
       arrived |= directory.value() == onTrial;
     } finally {

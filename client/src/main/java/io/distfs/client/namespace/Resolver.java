@@ -287,7 +287,7 @@ public final class Resolver {
     }
     boolean found = chain.stop() == Errno.OK;
     if (path.size() == 1) {
-      pages.answered(base, found);
+      pages.answered(base, path.getFirst(), found ? chain.steps().getLast().type() : null);
     }
     if (page > 0) {
       cache.fillEntries(base, chain.page(), baseStamp, asked, true);
@@ -326,12 +326,12 @@ public final class Resolver {
   private @Nullable Attributes fromListing(InodeId parent, FileName name) {
     prefetcher.beforeLookupPage(parent);
     if (cache.isFree(parent, name)) {
-      pages.answered(parent, false);
+      pages.answered(parent, name, null);
       throw absent(parent, name);
     }
     Attributes found = cache.target(parent, name);
     if (found != null) {
-      pages.answered(parent, true);
+      pages.answered(parent, name, found.type());
     }
     return found;
   }

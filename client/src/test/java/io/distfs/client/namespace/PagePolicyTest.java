@@ -3,6 +3,7 @@ package io.distfs.client.namespace;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.shared.fs.FileName;
+import io.distfs.shared.fs.FileType;
 import io.distfs.shared.id.InodeId;
 import org.junit.jupiter.api.Test;
 
@@ -12,6 +13,8 @@ class PagePolicyTest {
   private static final FileName ASKED = FileName.of("asked");
 
   private final PagePolicy policy = new PagePolicy();
+  private FileName last = ASKED;
+  private int lookups;
 
   @Test
   void pagesGrowWhileNamesOfOneDirectoryAreFoundAndUsed() {
@@ -30,8 +33,8 @@ class PagePolicyTest {
   void aPageThatNobodyUsesIsTheLastForAWhile() {
     walk();
     assertThat(found(A)).isEqualTo(PagePolicy.ENTRIES_MIN);
-    policy.known(A, ASKED);
-    policy.known(A, ASKED);
+    policy.known(A, last);
+    policy.known(A, last);
     assertThat(found(A)).isZero();
     assertThat(found(A)).isZero();
     assertThat(found(A)).isEqualTo(PagePolicy.ENTRIES_MIN);
@@ -44,7 +47,7 @@ class PagePolicyTest {
     for (int i = 0; i < 10; i++) {
       assertThat(policy.entries(B, ASKED)).isZero();
     }
-    policy.answered(B, true);
+    policy.answered(B, ASKED, FileType.REGULAR);
     use(B, 2);
     assertThat(found(new InodeId(30))).isEqualTo(PagePolicy.ENTRIES_MIN);
   }
@@ -54,7 +57,7 @@ class PagePolicyTest {
     for (int i = 0; i < 5; i++) {
       int _ = found(A);
     }
-    policy.answered(A, false);
+    policy.answered(A, ASKED, null);
     assertThat(policy.entries(A, ASKED)).isZero();
   }
 
@@ -108,8 +111,9 @@ class PagePolicyTest {
   }
 
   private int found(InodeId directory) {
-    int entries = policy.entries(directory, ASKED);
-    policy.answered(directory, true);
+    last = FileName.of("name" + lookups++);
+    int entries = policy.entries(directory, last);
+    policy.answered(directory, last, FileType.REGULAR);
     return entries;
   }
 }

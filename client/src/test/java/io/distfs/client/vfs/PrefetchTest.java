@@ -80,6 +80,33 @@ class PrefetchTest {
   }
 
   @Test
+  void pathsThroughAFewSubdirectoriesLeaseNoSibling() {
+    plantTree(20, 2, 0);
+    begin();
+    for (int top = 0; top < 4; top++) {
+      Attributes _ = lookup(lookup(ROOT, "d" + top).inode(), "d0");
+    }
+    assertSingleLookups(8);
+  }
+
+  @Test
+  void repeatedLookupsOfTheSameNamesLeaseNoSibling() {
+    plant(ROOT, 20, 0);
+    begin();
+    cluster.gives = false;
+    for (int i = 0; i < 10; i++) {
+      Attributes _ = lookup(ROOT, "f" + i % 2);
+    }
+    assertSingleLookups(10);
+  }
+
+  private void assertSingleLookups(int count) {
+    assertThat(queries)
+        .allMatch(query -> query instanceof Query.Lookup one && one.pageEntries() == 0)
+        .hasSize(count);
+  }
+
+  @Test
   void oneReadFetchesNothingExtra() {
     plant(ROOT, 20, SMALL);
     begin();
