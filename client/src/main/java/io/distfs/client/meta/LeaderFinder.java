@@ -227,6 +227,11 @@ final class LeaderFinder {
     }
   }
 
+  /** Begins a round if one is due, and does not wait for it. */
+  void startSearch() {
+    Attempt _ = search();
+  }
+
   /** Begins a round if one is due. */
   private Attempt search() {
     Attempt next;
@@ -254,6 +259,11 @@ final class LeaderFinder {
   /** The feature level, or a lower one. */
   int level() {
     return level;
+  }
+
+  /** The cluster's open sessions; 0 if no leader has reported them. */
+  int sessions() {
+    return sessions;
   }
 
   /** See {@link ResponseTime#timeout}. */

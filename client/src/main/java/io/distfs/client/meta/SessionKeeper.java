@@ -453,6 +453,8 @@ final class SessionKeeper {
     if (leader != null) {
       keepAlive(session, leader);
     } else {
+      // Virtual threads are not preempted, so busy ones can delay the task until the leases expire.
+      leaders.startSearch();
       parts.background().execute(() -> keepAliveOnceFound(session));
     }
   }

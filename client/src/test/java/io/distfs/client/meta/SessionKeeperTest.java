@@ -13,8 +13,10 @@ import io.distfs.client.fake.FakeClock;
 import io.distfs.client.fake.FakeCluster;
 import io.distfs.client.fake.HoldsNothing;
 import io.distfs.client.fake.HurriedClock;
+import io.distfs.client.journal.StateJournal;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
@@ -24,6 +26,7 @@ import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Result;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -140,6 +143,47 @@ class SessionKeeperTest {
                 assertThat(caller.waits).hasPositiveValue(); // else nobody takes requests meanwhile
               }
             });
+  }
+
+  @Test
+  void keepAlivesResumeWhileNoBackgroundTaskRuns() {
+    FakeClock still = new FakeClock();
+    LeaderFinder leaders =
+        new LeaderFinder(cluster, cluster.addresses(), new Outage(still, DEADLINE));
+    var parts =
+        new MetaSession.SessionParts(
+            cluster, cluster, leaders, still, DEADLINE, _ -> {}, new OwnContents(), (_, _) -> {});
+    Renewals renewals = new Renewals();
+    SessionKeeper keeper = new SessionKeeper(parts, ByteString.EMPTY, renewals, StateJournal.NONE);
+    MetaSession _ = keeper.session();
+    await().until(() -> renewals.count.get() == 1);
+
+    leaders.lost(Objects.requireNonNull(leaders.known()));
+    still.advance(FakeCluster.SESSION.dividedBy(10));
+    keeper.tick();
+    await().until(() -> leaders.known() != null);
+    still.advance(FakeCluster.SESSION.dividedBy(10));
+    keeper.tick();
+    await().until(() -> renewals.count.get() > 1);
+  }
+
+  private static final class Renewals implements SessionKeeper.Listener {
+    final AtomicInteger count = new AtomicInteger();
+
+    @Override
+    public void lost(MetaSession session) {
+      throw new AssertionError("lost session " + session.id());
+    }
+
+    @Override
+    public void heard(MetaSession session, KeepAlive.Reply reply) {
+      count.incrementAndGet();
+    }
+
+    @Override
+    public long orphanPosition(MetaSession session) {
+      return KeepAlive.NO_POSITION;
+    }
   }
 
   @Test
