@@ -43,8 +43,13 @@ public final class AccessTimes {
   public static final int INODES_MAX =
       Math.clamp(Runtime.getRuntime().maxMemory() / 4096, 1 << 16, 1 << 18);
 
-  /** What is noted leaves after this time. */
+  /** The period of sweeps, and of sending in a cluster of few sessions. */
   static final Duration AGE_MAX = Duration.ofSeconds(3);
+
+  /** With more sessions each sends less often, so that all send about three commands a second. */
+  private static final long SEND_NANOS_PER_SESSION = Duration.ofMillis(300).toNanos();
+
+  private static final long SEND_NANOS_MAX = Duration.ofMinutes(1).toNanos();
 
   /** What is committed stays noted no longer than this, however long cached attributes last. */
   private static final Duration COMMITTED_MAX = Duration.ofSeconds(5);
@@ -65,6 +70,9 @@ public final class AccessTimes {
   private volatile long nowSeconds;
 
   private volatile long nextSweepNanos;
+
+  /** When a sweep last sent, or nothing was noted. */
+  private volatile long sentNanos;
 
   /** The way to the servers. */
   @FunctionalInterface
@@ -105,6 +113,7 @@ public final class AccessTimes {
     this.outside = outside;
     this.limits = limits;
     this.nowSeconds = clock.now().seconds();
+    this.sentNanos = clock.nanos();
     this.nextSweepNanos = clock.nanos() + AGE_MAX.toNanos();
   }
 
@@ -207,13 +216,21 @@ public final class AccessTimes {
 
   /** Sends in the background what is noted for long, or much. Does not block. */
   public void tick() {
+    tick(1);
+  }
+
+  /** Internal: as {@link #tick()}, in a cluster with so many sessions. */
+  public void tick(int sessions) {
     nowSeconds = clock.now().seconds();
     long now = clock.nanos();
     if (noted.isEmpty()) {
+      sentNanos = now;
       nextSweepNanos = now + AGE_MAX.toNanos();
     } else if ((now - nextSweepNanos >= 0 || noted.size() >= INODES_MANY)
         && sweeping.compareAndSet(false, true)) {
-      outside.background().execute(this::sweep);
+      long periodNanos = Math.min(SEND_NANOS_MAX, sessions * SEND_NANOS_PER_SESSION);
+      boolean sends = now - sentNanos >= periodNanos || noted.size() >= INODES_MANY;
+      outside.background().execute(() -> sweep(sends));
     }
   }
 
@@ -224,7 +241,7 @@ public final class AccessTimes {
     }
   }
 
-  private void sweep() {
+  private void sweep(boolean sends) {
     try {
       long now = clock.nanos();
       long keptNanos = Math.min(limits.believed().toNanos(), COMMITTED_MAX.toNanos());
@@ -235,7 +252,10 @@ public final class AccessTimes {
           boolean _ = noted.remove(entry.getKey(), known);
         }
       }
-      sendPending(Deadline.in(clock, limits.command()));
+      if (sends) {
+        sentNanos = now;
+        sendPending(Deadline.in(clock, limits.command()));
+      }
     } finally {
       nextSweepNanos = clock.nanos() + AGE_MAX.toNanos();
       sweeping.set(false);

@@ -559,6 +559,11 @@ public final class MetadataClient implements AutoCloseable {
     }
   }
 
+  /** Internal: the cluster's open sessions; 0 if no leader has reported them. */
+  public int clusterSessions() {
+    return leaders.sessions();
+  }
+
   /** Ends the session, waiting at most so long for the server. */
   public void close(Duration within) {
     closing = true;

@@ -211,7 +211,7 @@ final class ClientAssembly {
                   outcomes.report();
                 }
               });
-          metadata.onTick(_ -> access.tick());
+          metadata.onTick(_ -> access.tick(metadata.clusterSessions()));
           metadata.onTick(_ -> delegations.tick(locks::isLocked));
           if (keeper != null) {
             metadata.onTick(_ -> keeper.tick());

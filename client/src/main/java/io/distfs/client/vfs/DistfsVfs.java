@@ -541,6 +541,7 @@ final class DistfsVfs implements Vfs {
   @Override
   public void syncAll() {
     files.syncAll();
+    access.flush(Deadline.in(clock, metadata.patience()));
   }
 
   @Override

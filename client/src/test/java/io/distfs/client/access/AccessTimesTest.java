@@ -206,6 +206,17 @@ class AccessTimesTest {
   }
 
   @Test
+  void slowReaderAmongManySessionsSendsOneCommandAMinute() {
+    for (long second = 1; second <= 120; second++) {
+      Timestamp _ = times.read(file(second), null);
+      clock.advance(Duration.ofSeconds(1));
+      times.tick(200);
+    }
+    assertThat(sent).hasSize(2);
+    assertThat(inodesSent()).hasSize(120);
+  }
+
+  @Test
   void flushSendsAllAtOnce() {
     Timestamp _ = times.read(file(1), null);
     times.flush(Deadline.in(clock, Duration.ofSeconds(5)));

@@ -138,6 +138,16 @@ class AccessTimeTest {
   }
 
   @Test
+  void syncfsCommitsPendingUpdates() {
+    write("f");
+    Vfs.OpenFile file = client.open("f");
+    read(file, 0, 3);
+    client.vfs.release(file);
+    client.vfs.syncAll();
+    assertThat(sent()).hasSize(1);
+  }
+
+  @Test
   void everythingIsSentWhenTheClientCloses() {
     write("f");
     Vfs.OpenFile file = client.open("f");
