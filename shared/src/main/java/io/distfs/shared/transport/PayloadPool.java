@@ -1,11 +1,10 @@
 package io.distfs.shared.transport;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,17 +15,25 @@ import org.jspecify.annotations.Nullable;
 final class PayloadPool {
   private final ByteBufAllocator allocator;
   private final int bufferBytes;
-  private final int buffersMax;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final List<Slot> slots;
 
-  /** The pool holds one reference to each; a buffer without another is idle. */
-  @GuardedBy("lock")
-  private final List<ByteBuf> buffers = new ArrayList<>();
+  private static final class Slot {
+    /** Other event loops skip a claimed slot: waiting would delay their keep-alives. */
+    final AtomicBoolean isClaimed = new AtomicBoolean();
+
+    /** The pool holds one reference; a buffer without another is idle. */
+    volatile @Nullable ByteBuf buffer;
+
+    boolean hasIdleBuffer() {
+      ByteBuf kept = buffer;
+      return kept != null && kept.refCnt() == 1;
+    }
+  }
 
   PayloadPool(ByteBufAllocator allocator, int bufferBytes, int buffersMax) {
     this.allocator = allocator;
     this.bufferBytes = bufferBytes;
-    this.buffersMax = buffersMax;
+    this.slots = Stream.generate(Slot::new).limit(buffersMax).toList();
   }
 
   /**
@@ -36,28 +43,26 @@ final class PayloadPool {
     if (bytes <= bufferBytes / 2 || bytes > bufferBytes) {
       return null;
     }
-    lock.lock();
-    try {
-      for (int i = 0; i < buffersMax; i++) {
-        if (i == buffers.size()) {
-          buffers.add(allocator.directBuffer(bufferBytes, bufferBytes));
-        }
-        if (buffers.get(i).refCnt() == 1) {
-          return buffers.get(i).retainedSlice(0, bytes).clear();
+    for (Slot slot : slots) {
+      if (slot.isClaimed.compareAndSet(false, true)) {
+        try {
+          ByteBuf buffer = slot.buffer;
+          if (buffer == null) {
+            buffer = allocator.directBuffer(bufferBytes, bufferBytes);
+            slot.buffer = buffer;
+          }
+          if (slot.hasIdleBuffer()) {
+            return buffer.retainedSlice(0, bytes).clear();
+          }
+        } finally {
+          slot.isClaimed.set(false);
         }
       }
-      return null;
-    } finally {
-      lock.unlock();
     }
+    return null;
   }
 
   long idleBytes() {
-    lock.lock();
-    try {
-      return buffers.stream().filter(buffer -> buffer.refCnt() == 1).count() * bufferBytes;
-    } finally {
-      lock.unlock();
-    }
+    return slots.stream().filter(Slot::hasIdleBuffer).count() * bufferBytes;
   }
 }

@@ -5,6 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.buffer.Unpooled;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class PayloadPoolTest {
@@ -25,6 +31,34 @@ class PayloadPoolTest {
     assertThat(next.readableBytes()).isZero();
     assertThat(next.writableBytes()).isEqualTo(600);
     next.release();
+  }
+
+  @Test
+  void slowAllocationBlocksNoOtherThread() throws Exception {
+    CompletableFuture<Void> entered = new CompletableFuture<>();
+    CompletableFuture<Void> resumed = new CompletableFuture<>();
+    var slow =
+        new PooledByteBufAllocator() {
+          @Override
+          public ByteBuf directBuffer(int bytes, int bytesMax) {
+            if (entered.complete(null)) {
+              resumed.join();
+            }
+            return Unpooled.wrappedBuffer(new byte[bytes]);
+          }
+        };
+    PayloadPool pool = new PayloadPool(slow, 1024, 2);
+    try (ExecutorService threads = Executors.newFixedThreadPool(2)) {
+      Future<Boolean> first = threads.submit(() -> pool.take(1000) != null);
+      try {
+        entered.get(10, TimeUnit.SECONDS);
+        assertThat(threads.submit(() -> pool.take(1000) != null).get(10, TimeUnit.SECONDS))
+            .isTrue();
+      } finally {
+        resumed.complete(null);
+      }
+      assertThat(first.get()).isTrue();
+    }
   }
 
   @Test
