@@ -54,11 +54,14 @@ final class FleetMain {
         Thread.sleep(IDLE);
         return new Tally.Total(workloads.size() * IDLE.toSeconds(), 0, 0);
       }
-      case READ ->
-          Threads.runEach(
-              workloads.size() * Workload.READERS,
-              thread ->
-                  workloads.get(thread / Workload.READERS).read(thread % Workload.READERS, tally));
+      case READ -> {
+        Threads.runEach(
+            workloads.size() * Workload.READERS,
+            thread ->
+                workloads.get(thread / Workload.READERS).read(thread % Workload.READERS, tally));
+        // Otherwise a later phase would be charged with the atime updates.
+        onAll(Workload::sync);
+      }
       case BUILD -> onAll(workload -> workload.build(tally));
       case CHECKPOINT -> onAll(workload -> workload.checkpoint(tally));
       case FAILOVER -> onAll(workload -> workload.appendToLog(tally));

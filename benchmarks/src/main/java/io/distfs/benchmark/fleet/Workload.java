@@ -53,6 +53,10 @@ final class Workload {
     }
   }
 
+  void sync() {
+    files.sync();
+  }
+
   /** As a compiler: an intermediate file, and an output that is renamed when it is complete. */
   void build(Tally tally) {
     Path directory = home.resolve("build");

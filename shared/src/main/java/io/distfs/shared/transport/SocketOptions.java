@@ -93,10 +93,14 @@ final class SocketOptions {
         .sum();
   }
 
-  /** One per event loop, as far as the memory allows for their partly used chunks. */
+  /**
+   * One per event loop, as far as the memory allows for their partly used chunks. All clients in a
+   * process share them, so a program with many sets Netty's property.
+   */
   private static int arenas() {
     Sizes sizes = Hardware.sizes();
-    return Math.clamp(sizes.networkBytes() / ARENA_BYTES_MIN, 1, sizes.serverEventLoops());
+    int derived = Math.clamp(sizes.networkBytes() / ARENA_BYTES_MIN, 1, sizes.serverEventLoops());
+    return Math.max(1, Integer.getInteger("io.netty.allocator.numDirectArenas", derived));
   }
 
   private static PooledByteBufAllocator buffers(int alignmentBytes) {
