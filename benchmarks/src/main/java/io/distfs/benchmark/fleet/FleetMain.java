@@ -49,7 +49,13 @@ final class FleetMain {
   private Tally.Total run(Phase phase) throws IOException, InterruptedException {
     Tally tally = new Tally();
     switch (phase) {
-      case CONNECT -> Threads.runEach(clients, client -> tally.time(() -> connect(client)));
+      case CONNECT -> {
+        // The first loads the classes: one thread among hundreds would block all for too long.
+        tally.time(() -> connect(0));
+        if (clients > 1) {
+          Threads.runEach(clients - 1, other -> tally.time(() -> connect(other + 1)));
+        }
+      }
       case IDLE -> {
         Thread.sleep(IDLE);
         return new Tally.Total(workloads.size() * IDLE.toSeconds(), 0, 0);
