@@ -10,6 +10,9 @@ import java.util.stream.IntStream;
 
 /** Three servers, set up by {@code init} and {@code join}. Confined to one thread. */
 final class JoinedServers implements AutoCloseable {
+  /** In the server's namespace. The default would be the cluster of any mount on this machine. */
+  private static final String OWN_SERVER = "--servers=127.0.0.1:7400";
+
   private final List<ServerProcess> running = new ArrayList<>();
   private final HttpClient http =
       HttpClient.newBuilder()
@@ -21,16 +24,16 @@ final class JoinedServers implements AutoCloseable {
   String start(Path directory) throws IOException, InterruptedException {
     ServerProcess first = new ServerProcess(directory, 1, "init");
     running.add(first);
-    String _ = first.run("distfs", "status", "--wait");
+    String _ = first.run("distfs", "status", "--wait", OWN_SERVER);
     Path token =
         Files.writeString(
             Files.createTempFile(directory, "server", ".token"),
-            first.run("distfs", "token", "server"));
+            first.run("distfs", "token", "server", OWN_SERVER));
     for (int id = 2; id <= ServerProcess.ADDRESSES.size(); id++) {
       running.add(new ServerProcess(directory, id, "join", "--token-file=" + token));
     }
-    String _ = first.run("distfs", "status", "--wait");
-    return first.run("distfs", "token", "mount");
+    String _ = first.run("distfs", "status", "--wait", OWN_SERVER);
+    return first.run("distfs", "token", "mount", OWN_SERVER);
   }
 
   /** Of the running servers, in a fixed order. */
