@@ -541,7 +541,8 @@ final class DistfsVfs implements Vfs {
   @Override
   public void syncAll() {
     files.syncAll();
-    access.flush(Deadline.in(clock, metadata.patience()));
+    // An unmount begins with syncfs, and atime alone must not hold it up in an outage.
+ access.flush(Deadline.in(clock, CLEAN_CLOSE_LIMIT));
   }
 
   @Override
