@@ -21,6 +21,12 @@ final class EngineOptions extends NodeOptions {
   private static final int MESSAGES_IN_FLIGHT_MAX = 32;
 
   /**
+   * JRaft reads all messages in flight from the log under one follower's lock, for which its shared
+   * timer threads then wait. With its default of 1,024, other followers missed their heartbeats.
+   */
+  private static final int ENTRIES_PER_MESSAGE_MAX = 64;
+
+  /**
    * Entries that are not applied yet stay in memory. A follower that gets them faster than it
    * applies them refuses more from here on, and the leader comes again; without a limit they fill
    * the heap.
@@ -99,6 +105,7 @@ final class EngineOptions extends NodeOptions {
     options.setOpenStatistics(false);
     options.setDisruptorBufferSize(RING_SLOTS);
     options.setMaxReplicatorInflightMsgs(MESSAGES_IN_FLIGHT_MAX);
+    options.setMaxEntriesSize(ENTRIES_PER_MESSAGE_MAX);
     options.setMaxLogsInMemoryBytes(ENTRIES_IN_MEMORY_BYTES_MAX);
     return options;
   }

@@ -11,6 +11,7 @@ import io.distfs.shared.transport.RpcClient.Outgoing;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 
 /**
@@ -19,6 +20,7 @@ import java.util.function.UnaryOperator;
  */
 final class CutClient implements RpcClient {
   private final RpcClient inner;
+  private final AtomicLong largestPayload = new AtomicLong();
   private volatile boolean cut;
   private volatile UnaryOperator<HostPort> route = UnaryOperator.identity();
   private volatile int payloadBytesMax = Integer.MAX_VALUE;
@@ -29,6 +31,10 @@ final class CutClient implements RpcClient {
 
   void dropAbove(int payloadBytes) {
     payloadBytesMax = payloadBytes;
+  }
+
+  long largestPayloadBytes() {
+    return largestPayload.get();
   }
 
   void routeBy(UnaryOperator<HostPort> relays) {
@@ -42,6 +48,7 @@ final class CutClient implements RpcClient {
   @Override
   public CompletableFuture<Reply> call(
       HostPort to, Lane lane, MessageKind kind, Outgoing message, Duration deadline) {
+    largestPayload.accumulateAndGet(message.payload().bytes(), Math::max);
     if (cut || message.payload().bytes() > payloadBytesMax) {
       message.payload().close();
       return lost(deadline);

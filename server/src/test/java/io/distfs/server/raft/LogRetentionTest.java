@@ -36,6 +36,27 @@ class LogRetentionTest {
     }
   }
 
+  /** The leader sends no heartbeats while it reads them. */
+  @Test
+  void missedEntriesAreSentInSmallBatches(@TempDir Path folder) throws Exception {
+    try (Group group = new Group(folder)) {
+      Member late = group.others(group.leader()).getFirst();
+      group.stop(late);
+      String word = "x".repeat(1000);
+      for (int i = 0; i < 200; i++) {
+        group.add(group.members(), word);
+      }
+
+      Member back = group.start(late.id());
+      group.awaitSame(group.leader(), List.of(back));
+
+      assertThat(group.members())
+          .extracting(member -> member.client().largestPayloadBytes() / word.length())
+          .anyMatch(entries -> entries > 1)
+          .allMatch(entries -> entries < 100);
+    }
+  }
+
   private static int snapshotsLoadedAfterAnAbsence(Group group) throws Exception {
     Member late = group.others(group.leader()).getFirst();
     group.stop(late);
