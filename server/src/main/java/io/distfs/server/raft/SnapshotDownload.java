@@ -17,6 +17,8 @@ import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Copies another server's snapshot into a directory, and verifies it. For one thread at a time.
@@ -25,6 +27,8 @@ import java.util.stream.Stream;
  * each file that is listed with the same sum: most files of the state never change.
  */
 public final class SnapshotDownload {
+  private static final Logger LOG = LoggerFactory.getLogger(SnapshotDownload.class);
+
   private final Path folder;
   private final BiConsumer<Path, BooleanSupplier> contentCheck;
 
@@ -48,6 +52,7 @@ public final class SnapshotDownload {
   public long from(RemoteSnapshot source) throws IOException {
     SnapshotListing listing = source.listing();
     Map<String, String> sums = listing.sums();
+    LOG.info("downloading the snapshot of entry {}: {} files", listing.index(), sums.size());
     deleteAllBut(sums);
     MessageFile.write(folder.resolve(SnapshotListing.FILE), listing.message());
     ChunkPipeline chunks = new ChunkPipeline(source, System::nanoTime);
@@ -60,6 +65,7 @@ public final class SnapshotDownload {
       DurableFile.force(directory);
     }
     verified.clear(); // should the check fail, the next attempt compares the sums again
+    LOG.info("verifying the snapshot of entry {}", listing.index());
     contentCheck.accept(folder.resolve(StateAdapter.STATE_FOLDER), source.isCancelled());
     return listing.index();
   }
