@@ -48,20 +48,18 @@ final class PagePolicy {
 
   /** The lookups that the leader has served in one directory. */
   private static final class History {
-    final Queue<FileName> recent = new ArrayDeque<>(RECENT_NAMES_MAX + 1);
+    final Queue<FileName> recent = new ArrayDeque<>(RECENT_NAMES_MAX);
     int streak;
 
-    /** Records a name that was found; whether it suggests a walk. */
-    boolean add(FileName name, FileType type) {
+    /** Records a name that was found; false if it is a repetition. */
+    boolean add(FileName name) {
       if (recent.contains(name)) {
         return false;
       }
-      recent.add(name);
-      if (recent.size() <= RECENT_NAMES_MAX) {
-        return type != FileType.DIRECTORY;
+      if (recent.size() == RECENT_NAMES_MAX) {
+        recent.remove();
       }
-      recent.remove();
-      return true;
+      return recent.add(name);
     }
   }
 
@@ -89,6 +87,10 @@ final class PagePolicy {
 
   @GuardedBy("lock")
   private boolean ofFirstName;
+
+  /** Where the last lookup found a subdirectory that may only be a step of a path. */
+  @GuardedBy("lock")
+  private @Nullable History passedThrough;
 
   /** How many entries to ask for along with a name of the directory, which is not known. */
   int entries(InodeId directory, FileName name) {
@@ -142,17 +144,30 @@ final class PagePolicy {
     try {
       History history = Objects.requireNonNullElseGet(histories.get(directory), History::new);
       histories.putLast(directory, history);
+      if (passedThrough != null && passedThrough != history) {
+        passedThrough.streak = Math.max(0, passedThrough.streak - 1);
+      }
+      passedThrough = null;
       if (type == null) {
         history.streak = 0;
-      } else if (history.add(name, type)) {
-        history.streak = Math.min(STREAK_MAX, history.streak + 1);
-        if (history.streak == STREAK_MIN) {
-          credit = CREDIT_MAX;
-        }
+      } else {
+        found(history, name, type);
       }
       arrived |= directory.value() == onTrial;
     } finally {
       lock.unlock();
+    }
+  }
+
+  @GuardedBy("lock")
+  private void found(History history, FileName name, FileType type) {
+    boolean mayBeStep = type == FileType.DIRECTORY && history.recent.size() < RECENT_NAMES_MAX;
+    if (history.add(name)) {
+      history.streak = Math.min(STREAK_MAX, history.streak + 1);
+      passedThrough = mayBeStep ? history : null;
+      if (history.streak == STREAK_MIN + (mayBeStep ? 1 : 0)) {
+        credit = CREDIT_MAX;
+      }
     }
   }
 
