@@ -384,12 +384,17 @@ public final class StateFacts {
 
   /** Rows of the block table with greater numbers, in order. */
   public List<BlockRow> rowsAfter(BlockId after, int countMax) {
-    List<BlockRow> blocks = new ArrayList<>();
+    return recordsAfter(after, countMax).stream().map(BlockRecord::row).toList();
+  }
+
+  /** As {@link #rowsAfter}, with their references. */
+  public List<BlockRecord> recordsAfter(BlockId after, int countMax) {
+    List<BlockRecord> blocks = new ArrayList<>();
     try (MetaReader.Cursor cursor =
         records.reader().scan(Table.BLOCK, Keys.of(after.value() + 1), Keys.END)) {
       while (blocks.size() < countMax && cursor.next()) {
         BlockId block = new BlockId(Keys.numberAt(cursor.key(), 0));
-        blocks.add(BlockRecord.decode(block, cursor.value()).row());
+        blocks.add(BlockRecord.decode(block, cursor.value()));
       }
     }
     return blocks;

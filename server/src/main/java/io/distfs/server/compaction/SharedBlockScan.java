@@ -1,12 +1,11 @@
 package io.distfs.server.compaction;
 
 import io.distfs.rules.query.BlockOwners;
+import io.distfs.rules.query.StateFacts;
 import io.distfs.rules.row.BlockRecord;
-import io.distfs.rules.row.Keys;
 import io.distfs.rules.row.MetaReader;
 import io.distfs.rules.row.ReferenceTable;
 import io.distfs.rules.row.SparseTable;
-import io.distfs.rules.row.Table;
 import io.distfs.shared.id.BlockId;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,15 +17,15 @@ import java.util.List;
  */
 final class SharedBlockScan {
   private final long blockLimit;
-  private long nextBlock;
+  private long lastBlock;
 
-  /** Over the blocks below an ID. Needs a complete {@link ReferenceTable}. */
+  /** Ends with the page that reaches this ID. Needs a complete {@link ReferenceTable}. */
   SharedBlockScan(long blockLimit) {
     this.blockLimit = blockLimit;
   }
 
   boolean hasNext() {
-    return nextBlock < blockLimit;
+    return lastBlock < blockLimit;
   }
 
   /** The live bytes are those of this page alone. */
@@ -34,24 +33,24 @@ final class SharedBlockScan {
     BlockOwners index = new BlockOwners(reader);
     List<List<OwnedExtent>> blocks = new ArrayList<>();
     long liveBytes = 0;
-    try (MetaReader.Cursor rows =
-        reader.scan(Table.BLOCK, Keys.of(nextBlock), Keys.of(blockLimit))) {
-      for (long visits = 0; visits < SparsePlanner.EXTENTS_MAX; ) {
-        if (!rows.next()) {
-          nextBlock = blockLimit;
-          break;
-        }
-        BlockRecord row =
-            BlockRecord.decode(new BlockId(Keys.numberAt(rows.key(), 0)), rows.value());
-        nextBlock = row.info().block().value() + 1;
-        visits += 1 + row.references();
-        List<OwnedExtent> owners = candidateOwners(index, row);
-        long live = PackSource.bytes(PackSource.of(owners));
-        // Only a pack keeps shared bytes shared.
-        if (isSparse(row, live) && SparsePlanner.needsPack(owners, row.info())) {
-          blocks.add(owners);
-          liveBytes += live;
-        }
+    long extents = 0;
+    List<BlockRecord> rows =
+        new StateFacts(reader).recordsAfter(new BlockId(lastBlock), SparsePlanner.BLOCKS_MAX);
+    if (rows.isEmpty()) {
+      lastBlock = blockLimit;
+    }
+    for (BlockRecord row : rows) {
+      if (extents >= SparsePlanner.EXTENTS_MAX) {
+        break;
+      }
+      lastBlock = row.info().block().value();
+      extents += row.references();
+      List<OwnedExtent> owners = candidateOwners(index, row);
+      long live = PackSource.bytes(PackSource.of(owners));
+      // Only a pack keeps shared bytes shared.
+      if (isSparse(row, live) && SparsePlanner.needsPack(owners, row.info())) {
+        blocks.add(owners);
+        liveBytes += live;
       }
     }
     return new SparseQueue.Page(blocks, liveBytes);
