@@ -542,7 +542,7 @@ final class DistfsVfs implements Vfs {
   public void syncAll() {
     files.syncAll();
     // An unmount begins with syncfs, and atime alone must not hold it up in an outage.
- access.flush(Deadline.in(clock, CLEAN_CLOSE_LIMIT));
+    access.flush(Deadline.in(clock, CLEAN_CLOSE_LIMIT));
   }
 
   @Override
