@@ -20,7 +20,7 @@ final class FleetProcess implements AutoCloseable {
                 "-XX:TieredStopAtLevel=1", // the servers need the cores more
                 // Each mount has its own carriers and arenas. With two for all clients, tasks
                 // starve and event loops wait for each other until leases expire.
-                "-Djdk.virtualThreadScheduler.parallelism=" + Math.max(2, clients),
+                "-Djdk.virtualThreadScheduler.parallelism=" + Math.max(2, clients / 10),
                 "-Dio.netty.allocator.numDirectArenas=" + Math.max(2, clients / 4),
                 "--enable-native-access=ALL-UNNAMED",
                 "--sun-misc-unsafe-memory-access=allow",

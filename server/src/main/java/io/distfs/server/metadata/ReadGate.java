@@ -52,6 +52,7 @@ public final class ReadGate {
   private boolean inFlight;
 
   private volatile long ledNanos;
+  private volatile long spacingNanos;
 
   /** A gate whose reads run on a bounded pool, which may reject. */
   ReadGate(
@@ -96,21 +97,42 @@ public final class ReadGate {
     dispatch(List.of(new Item(read, responder, nanoClock.getAsLong())));
   }
 
+  /** Sets the least time between two barriers, so that more reads share each. */
+  public void setSpacing(long nanos) {
+    spacingNanos = nanos;
+  }
+
   /** When the last barrier began that was passed. */
   public long ledNanos() {
     return ledNanos;
   }
 
   private void beginNext() {
-    List<Item> items;
+    Responder first;
     lock.lock();
     try {
       if (inFlight || queue.isEmpty()) {
         return;
       }
+      first = queue.getFirst().responder();
+      inFlight = true;
+    } finally {
+      lock.unlock();
+    }
+    long delayNanos = ledNanos + spacingNanos - nanoClock.getAsLong();
+    if (delayNanos > 0) {
+      first.afterWhile(delayNanos, this::begin);
+    } else {
+      begin();
+    }
+  }
+
+  private void begin() {
+    List<Item> items;
+    lock.lock();
+    try {
       items = queue;
       queue = new ArrayList<>();
-      inFlight = true;
     } finally {
       lock.unlock();
     }

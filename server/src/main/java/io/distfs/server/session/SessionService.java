@@ -20,6 +20,11 @@ import java.util.function.LongSupplier;
  * Serves keep-alives on the leader, and admits the requests of sessions. Thread-safe; never blocks.
  */
 public final class SessionService {
+  /** A barrier costs a request to each follower. With more sessions, their keep-alives share it. */
+  private static final int SHARING_SESSIONS_MIN = 10;
+
+  private static final long BARRIER_SPACING_NANOS = 100_000_000L;
+
   private final SessionWatch watch;
   private final ReadOnlySessions readOnly;
   private final SessionOwners owners;
@@ -70,13 +75,15 @@ public final class SessionService {
     if (!watch.heard(session, nanoClock.getAsLong())) {
       throw new FsException(Errno.EAGAIN, "session " + session + " is being expired");
     }
+    int sessions = Math.toIntExact(facts.sessionCount());
+    keepAlives.setSpacing(sessions > SHARING_SESSIONS_MIN ? BARRIER_SPACING_NANOS : 0);
     SessionTerm agreed = facts.sessionTerm();
     boolean hasPosition = message.orphanPosition() != KeepAlive.NO_POSITION;
     return new KeepAlive.Reply(
         facts.orphanSequence(),
         facts.clusterMap().epoch(),
         agreed == null ? sessionMillis : Math.toIntExact(agreed.millis()),
-        hasPosition ? Math.toIntExact(facts.sessionCount()) : 0,
+        hasPosition ? sessions : 0,
         hasPosition ? positions.exchange(row, message.orphanPosition(), facts) : null);
   }
 
