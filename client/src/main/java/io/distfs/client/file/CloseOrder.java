@@ -95,6 +95,7 @@ public record CloseOrder(boolean awaitsAll, @Nullable InodeId resized, @Nullable
           Mutation.Members _,
           Mutation.TakeLeases _,
           Mutation.MarkStale _,
+          Mutation.LateDelivery _,
           Mutation.RaiseOrphanFloor _,
           Mutation.ResumeSession _,
           Mutation.SetSessionMode _,

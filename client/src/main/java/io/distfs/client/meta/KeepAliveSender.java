@@ -77,16 +77,18 @@ public final class KeepAliveSender {
         && !matches(plain.get(), session, leader);
   }
 
-  /** Adds the orphan position to a keep-alive with leases, and sends it. */
+  /** Adds the fields of feature level 16 to a keep-alive with leases, and sends it. */
   public CompletableFuture<LeasedKeepAlive.Reply> send(
       LeaseCalls through, MetaSession session, HostPort leader, LeasedKeepAlive message) {
+    boolean toleratesFields = message.takesContentLeases() || leaders.level() >= FeatureLevel.SCALE;
     var complete =
         new LeasedKeepAlive(
             message.session(),
             message.generation(),
             message.clean(),
             message.takesContentLeases(),
-            message.takesContentLeases() ? positions.applyAsLong(session) : position(session));
+            toleratesFields ? positions.applyAsLong(session) : KeepAlive.NO_POSITION,
+            toleratesFields);
     return track(
         leased,
         session,

@@ -109,6 +109,7 @@ final class DelegationRule {
       Refusal.when(holder == null || holder.staleSince() == null, Errno.EBUSY);
       drop(transaction, inode);
       transaction.put(Table.SESSION, Keys.revoked(row.session(), inode), row.value());
+      LateDeliveryRule.noteConflict(transition, row.session());
     }
   }
 

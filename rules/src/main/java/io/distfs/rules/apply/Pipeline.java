@@ -69,8 +69,7 @@ final class Pipeline {
       Transition transition, Command command, SessionState state) {
     long sequence = command.sequence();
     long expected = state.lastApplied() + 1;
-    if (sequence > expected
-        || (sequence == expected && DelegationRule.defers(transition, state, command.mutation()))) {
+    if (sequence > expected || (sequence == expected && isDeferred(transition, command, state))) {
       return new Outcome(Errno.EAGAIN, new Result.OutOfOrder(expected));
     }
     if (sequence < expected) {
@@ -85,12 +84,18 @@ final class Pipeline {
     return tooManyOpen ? Outcome.refused(Errno.EINVAL) : null;
   }
 
+  private static boolean isDeferred(Transition transition, Command command, SessionState state) {
+    return LateDeliveryRule.isFenced(transition, state)
+        || DelegationRule.defers(transition, state, command.mutation());
+  }
+
   private static Outcome next(Transition transition, Command command, SessionState state) {
     transition.setSession(state);
     Outcome outcome = outcome(transition, command);
     if (outcome.errno() == Errno.OK && command.mutation() instanceof Mutation.CloseSession) {
       return outcome;
     }
+    LateDeliveryRule.applied(transition, command, outcome);
     // A refusal leaves the session as it was but for its place in the pipeline.
     SessionState after = outcome.errno() == Errno.OK ? transition.session() : state;
     long from = Math.max(state.outcomesFrom(), command.lowestOpen());

@@ -61,6 +61,7 @@ final class Sessions {
     Orphans.releaseAll(transition, session);
     SnapshotRule.endSession(transaction, session);
     LockRule.endSession(transition, session);
+    LateDeliveryRule.endSession(transition, session);
     forgetOutcomes(transition, state, state.lastApplied() + 1);
     NamedBlocks named = new NamedBlocks(transition.transaction(), session);
     transition.records().grants(session).blocks().forEach(named::forget);
@@ -89,7 +90,9 @@ final class Sessions {
   /** Notes that a session takes leases, for the first time or after it was stale. */
   static Result takeLeases(Transition transition, Mutation.TakeLeases wish) {
     SessionState state = existing(transition, wish.session());
-    Refusal.when(DelegationRule.isFenced(transition, state), Errno.EAGAIN);
+    Refusal.when(
+        DelegationRule.isFenced(transition, state) || LateDeliveryRule.isFenced(transition, state),
+        Errno.EAGAIN);
     if (state.staleSince() != null) {
       store(transition, state.withStaleSince(null));
     }
@@ -125,12 +128,14 @@ final class Sessions {
     byte[] opened = transition.transaction().get(Table.META, Keys.nonce(nonce));
     return opened != null
         && NumberCodec.decode(opened) == state.session().value()
-        && !DelegationRule.isFenced(transition, state);
+        && !DelegationRule.isFenced(transition, state)
+        && !LateDeliveryRule.isLost(transition, state);
   }
 
   /** The new process holds no write lease, and could not name the old ones to release them. */
   static Result resume(Transition transition) {
     Written.forgetAll(transition.transaction(), transition.session().session());
+    LateDeliveryRule.endDaemon(transition, transition.session().session());
     return new Result.None();
   }
 
@@ -150,7 +155,7 @@ final class Sessions {
     return value != null && NumberCodec.decode(value) == mode.tag();
   }
 
-  private static SessionState existing(Transition transition, SessionId session) {
+  static SessionState existing(Transition transition, SessionId session) {
     SessionState state = transition.records().session(session);
     if (state == null) {
       throw new Refusal(Errno.ESTALE);

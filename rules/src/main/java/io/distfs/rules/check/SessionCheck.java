@@ -6,6 +6,7 @@ import io.distfs.rules.row.FormerClustersCodec;
 import io.distfs.rules.row.Grants;
 import io.distfs.rules.row.Inode;
 import io.distfs.rules.row.Keys;
+import io.distfs.rules.row.LateDeliveryTable;
 import io.distfs.rules.row.LogEnds;
 import io.distfs.rules.row.Members;
 import io.distfs.rules.row.MembersCodec;
@@ -93,6 +94,8 @@ final class SessionCheck {
       case Keys.SESSION_LEASES_TAG -> takesLeases(session, key, value);
       case Keys.SESSION_WRITTEN_TAG -> written(session, key, value);
       case Keys.SESSION_MODE_TAG -> mode(session, NumberCodec.decode(value));
+      case Keys.SESSION_LATE_TAG, Keys.SESSION_MISSED_TAG -> lateWriter(session, value);
+      case Keys.SESSION_READER_TAG -> staleReader(session);
       case Keys.SESSION_REVOKED_TAG -> revoked(session, DelegationRow.decode(key, value));
       default -> throw new CorruptStateException("unknown kind of record " + key[0]);
     }
@@ -103,6 +106,27 @@ final class SessionCheck {
     if (state == null || state.staleSince() == null) {
       inspection.problem(
           "session " + session + " is fenced because of inode " + row.inode() + ", but not stale");
+    }
+  }
+
+  private void lateWriter(SessionId session, byte[] value) {
+    long _ = NumberCodec.decode(value);
+    if (records.session(session) == null) {
+      inspection.problem("session " + session + " may deliver changes late, and is gone");
+    }
+  }
+
+  private void staleReader(SessionId reader) {
+    boolean exists = reader.equals(SessionId.SYSTEM) || records.session(reader) != null;
+    for (SessionId writer : LateDeliveryTable.missedBy(records.reader(), reader)) {
+      if (!exists || !LateDeliveryTable.isMissed(records.reader(), writer)) {
+        inspection.problem(
+            "session "
+                + reader
+                + " is a reader of session "
+                + writer
+                + ", but one of them is gone");
+      }
     }
   }
 

@@ -78,6 +78,9 @@ public final class Keys {
   public static final int SESSION_WRITTEN_TAG = 7;
   public static final int SESSION_REVOKED_TAG = 8;
   public static final int SESSION_MODE_TAG = 9;
+  public static final int SESSION_LATE_TAG = 10;
+  public static final int SESSION_READER_TAG = 11;
+  public static final int SESSION_MISSED_TAG = 12;
 
   private Keys() {}
 

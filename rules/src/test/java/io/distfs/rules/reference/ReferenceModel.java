@@ -213,6 +213,7 @@ public final class ReferenceModel {
           Mutation.Members _,
           Mutation.TakeLeases _,
           Mutation.MarkStale _,
+          Mutation.LateDelivery _,
           Mutation.RaiseOrphanFloor _,
           Mutation.Delegation _,
           Mutation.OpenBoundSession _,

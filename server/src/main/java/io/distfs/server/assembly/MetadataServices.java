@@ -21,6 +21,7 @@ import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.metadata.QuotaWarnings;
 import io.distfs.server.metadata.SystemCommands;
 import io.distfs.server.metadata.VerifyService;
+import io.distfs.server.session.LateDeliveries;
 import io.distfs.server.session.OrphanPositions;
 import io.distfs.server.session.ReadOnlySessions;
 import io.distfs.server.session.SessionExpiry;
@@ -55,6 +56,7 @@ public final class MetadataServices {
   private final Batcher batcher;
   private final LeaseDesk desk;
   private final SessionExpiry expiry;
+  private final LateDeliveries deliveries;
   private final OrphanPositions positions;
   private final SpaceAdmission space;
   private final SessionService sessions;
@@ -102,14 +104,22 @@ public final class MetadataServices {
         new MutationService(
             context, new MutationService.Parts(sessions, space, lockAdmission, pace, desk.gate()));
     queries = new QueryService(context, desk, space, lockAdmission);
-    desk.afterRound(expiry::endStaleWriters);
+    deliveries = new LateDeliveries(context, watch, desk, commands);
+    desk.afterRound(
+        () -> {
+          expiry.endStaleWriters();
+          deliveries.run();
+        });
+    state.onApplied(deliveries::applied);
     state.onApplied(expiry::applied);
     state.onLeadership(new TermChanges());
 
     locks = new LockService(context, sessions, watch, desk.delegations());
     leases =
         new LeaseService(
-            context, new LeaseService.Parts(sessions, mutations, queries, space, commands, desk));
+            context,
+            new LeaseService.Parts(
+                sessions, mutations, queries, space, commands, desk, deliveries));
     inspect = new InspectService(context, sessions, watch, desk, locks);
     verify = new VerifyService(context, verifier);
     duties = new LeaderDuties(context, commands, space, pace, expiry::allowsCollection);
@@ -118,6 +128,7 @@ public final class MetadataServices {
   private final class TermChanges implements Leadership {
     @Override
     public void began(long term) {
+      deliveries.restart();
       desk.began(term);
       expiry.restart();
       context.board().restart();

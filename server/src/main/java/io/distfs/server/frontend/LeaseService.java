@@ -1,6 +1,7 @@
 package io.distfs.server.frontend;
 
 import io.distfs.rules.query.StateFacts;
+import io.distfs.rules.row.LateDeliveryTable;
 import io.distfs.rules.row.Level;
 import io.distfs.rules.row.MetaStore;
 import io.distfs.server.lease.LeaseTable;
@@ -14,6 +15,7 @@ import io.distfs.server.metadata.ReadGate;
 import io.distfs.server.metadata.ReadOnlyGuard;
 import io.distfs.server.metadata.SystemCommands;
 import io.distfs.server.raft.RaftEngine;
+import io.distfs.server.session.LateDeliveries;
 import io.distfs.server.session.SessionService;
 import io.distfs.server.space.SpaceAdmission;
 import io.distfs.shared.error.Errno;
@@ -61,6 +63,7 @@ public final class LeaseService {
   private final SpaceAdmission space;
   private final SystemCommands commands;
   private final LeaseDesk desk;
+  private final LateDeliveries deliveries;
   private final Supplier<Timestamp> clock;
   private final LongSupplier nanoClock;
 
@@ -77,7 +80,8 @@ public final class LeaseService {
       QueryService queries,
       SpaceAdmission space,
       SystemCommands commands,
-      LeaseDesk desk) {}
+      LeaseDesk desk,
+      LateDeliveries deliveries) {}
 
   /** A service over these parts, which stay the caller's. */
   public LeaseService(MetadataContext context, Parts parts) {
@@ -89,6 +93,7 @@ public final class LeaseService {
     this.space = parts.space();
     this.commands = parts.commands();
     this.desk = parts.desk();
+    this.deliveries = parts.deliveries();
     this.hints = new MountHints(state);
     this.clock = context.clock();
     this.nanoClock = context.nanoClock();
@@ -141,7 +146,12 @@ public final class LeaseService {
         sessions.renew(new KeepAlive(sign.session(), sign.orphanPosition()), facts);
     Room room =
         new Room(space.allowsWriteBehind(snapshot), facts.hasInlineRoom(), hints.of(snapshot));
-    if (state.takesLeases(sign.session())) { // it may have been marked stale since the snapshot
+    boolean enables =
+        sign.deliversLate()
+            && state.level() >= Level.SCALE
+            && !LateDeliveryTable.isEnabled(snapshot, sign.session());
+    // It may have been marked stale since the snapshot.
+    if (!enables && state.takesLeases(sign.session())) {
       reply(renewal, alive, room, call);
       return;
     }
@@ -149,9 +159,17 @@ public final class LeaseService {
       call.fail(Errno.EAGAIN, "a revoked lock delegation is not yet surrendered; try again");
       return;
     }
+    if (deliveries.beginReturn(sign.session())) {
+      call.fail(Errno.EAGAIN, "other clients have yet to release their leases; try again");
+      return;
+    }
+    Mutation take =
+        enables
+            ? new Mutation.LateDelivery(Mutation.LateDelivery.Step.ENABLE, sign.session())
+            : new Mutation.TakeLeases(sign.session());
     var _ =
         commands
-            .propose(new Mutation.TakeLeases(sign.session()))
+            .propose(take)
             .whenComplete(
                 (outcome, failure) -> {
                   if (failure == null && outcome.errno() == Errno.OK) {

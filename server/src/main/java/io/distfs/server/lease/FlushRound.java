@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * One request to every session with write leases to commit all its changes. Recalling the known
@@ -25,12 +26,13 @@ public final class FlushRound {
       Map<SessionId, LeaseSession> sessions,
       Writers writers,
       Outbox outbox,
-      Revocations revocations) {
+      Revocations revocations,
+      Predicate<SessionId> scope) {
     this.sessions = sessions;
     this.writers = writers;
     this.outbox = outbox;
     this.revocations = revocations;
-    writers.sessions().forEach(id -> pending.put(id, flushes(id)));
+    writers.sessions().stream().filter(scope).forEach(id -> pending.put(id, flushes(id)));
   }
 
   private long flushes(SessionId id) {

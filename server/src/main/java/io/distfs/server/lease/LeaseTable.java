@@ -63,6 +63,7 @@ public final class LeaseTable {
   private final HandOvers handOvers = new HandOvers();
   private final DeletedSnapshots deletedSnapshots = new DeletedSnapshots();
   private final Blockers blockers = new Blockers();
+  private final StaleReaders staleReaders = new StaleReaders();
   private final Outbox outbox;
   private final Revocations revocations;
   private final LeaseBudget budget;
@@ -76,7 +77,7 @@ public final class LeaseTable {
   /** When a writer last said that all it had dirty is committed, by whichever leader. */
   private long writerHeardNanos;
 
-  /** Writers that a request has waited for since {@link #takeContended}. */
+  /** Writers that a conflicting request has waited for since {@link #takeContended}. */
   private final Set<SessionId> contended = new HashSet<>();
 
   /**
@@ -210,16 +211,36 @@ public final class LeaseTable {
   public boolean isShared(SessionId by, List<InodeId> inodes, long nowNanos) {
     boolean shared = true;
     for (InodeId inode : inodes) {
-      SessionId writer = writers.other(by, inode);
-      if (writer != null) {
+      for (SessionId writer : writers.others(by, inode)) {
+        if (staleReaders.mayRead(by, writer)) {
+          continue;
+        }
         shared = false;
-        contended.add(writer);
+        if (!staleReaders.await(by, writer)) {
+          contended.add(writer);
+        }
         blockers.note(by, writer, sessions.get(writer), nowNanos);
         askers.note(inode, by, nowNanos);
         outbox.recall(sessions.get(writer), inode, AwaitRecall.Kind.SHARE, nowNanos);
       }
     }
     return shared;
+  }
+
+  public StaleReaders staleReaders() {
+    return staleReaders;
+  }
+
+  /** Recalls the leases that were granted beside a stale writer's; true once none is cached. */
+  public boolean recallStaleReaders(SessionId writer, long nowNanos) {
+    Set<InodeId> leased = staleReaders.leased(writer);
+    leased.removeIf(
+        inode -> {
+          List<LeaseSession> readers = conflicting(writer, inode, true);
+          readers.forEach(reader -> outbox.recallForChange(reader, inode, true, nowNanos));
+          return readers.isEmpty() && believed.leftNanos(writer, inode, nowNanos) == 0;
+        });
+    return leased.isEmpty() && !isAnybodyUnconfirmed(writer);
   }
 
   /** Whether nobody else has changed one of these inodes since that log index, as far as known. */
@@ -301,6 +322,7 @@ public final class LeaseTable {
   /** A session is over, and believes nothing. */
   public void end(SessionId id) {
     unconfirmed.remove(id);
+    staleReaders.disable(id);
     clean(id, Long.MAX_VALUE);
     LeaseSession session = sessions.remove(id);
     if (session != null) {
@@ -368,6 +390,7 @@ public final class LeaseTable {
       askers.fulfil(inode, session.id);
       if (!isOvertaken(session, inode, told.index()) && budget.hasRoomFor(session)) {
         holders.add(inode, session.holder);
+        writers.others(session.id, inode).forEach(writer -> staleReaders.leased(writer, inode));
         leases.add(new Lease(inode, Lease.Kind.READ));
       }
     }
@@ -377,9 +400,18 @@ public final class LeaseTable {
   private boolean isOvertaken(LeaseSession session, InodeId inode, long index) {
     return !recent.isAsOf(inode, session.id, index)
         || !underWay.isAlone(session.id, inode)
-        || writers.other(session.id, inode) != null
+        || mayBeDirty(session.id, inode)
         || wishes.isOthers(inode, session.id)
         || session.recalls.isAsked(inode);
+  }
+
+  private boolean mayBeDirty(SessionId reader, InodeId inode) {
+    for (SessionId writer : writers.others(reader, inode)) {
+      if (!staleReaders.mayLease(reader, writer)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /**
@@ -411,6 +443,7 @@ public final class LeaseTable {
     for (Lease lease : given) {
       InodeId inode = lease.inode();
       if (remembered.contains(inode)
+          && writers.other(by, inode) == null
           && conflicting(by, inode, true).isEmpty()
           && !askers.isOthers(inode, by)) {
         long namedMillis = Math.ceilDiv(believed.leftNanos(by, inode, nowNanos), NANOS_PER_MILLI);
@@ -549,9 +582,9 @@ public final class LeaseTable {
     revocations.begin(rows, nowNanos);
   }
 
-  /** Starts to flush all writers. One round at a time. */
-  public FlushRound beginFlush() {
-    return new FlushRound(sessions, writers, outbox, revocations);
+  /** Starts to flush the writers that pass a filter. One round at a time. */
+  public FlushRound beginFlush(Predicate<SessionId> scope) {
+    return new FlushRound(sessions, writers, outbox, revocations, scope);
   }
 
   /** Sessions that are to be told what to give back. */

@@ -75,6 +75,15 @@ final class Writers {
     return last.getOrDefault(inode, Map.of()).getOrDefault(session, 0L);
   }
 
+  /** All other sessions that may have changed an inode. A new leader may know of several. */
+  List<SessionId> others(SessionId but, InodeId inode) {
+    return other(but, inode) == null
+        ? List.of()
+        : last.getOrDefault(inode, Map.of()).keySet().stream()
+            .filter(one -> !one.equals(but))
+            .toList();
+  }
+
   /** Somebody else who may have changed an inode, or null. */
   @Nullable SessionId other(SessionId but, InodeId inode) {
     for (SessionId session : last.getOrDefault(inode, Map.of()).keySet()) {

@@ -13,11 +13,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has all mounts commit what they have acknowledged, without pausing them. Requests that arrive
- * during a round share the next one. A stale session is reported, but neither awaited nor ended.
+ * Has mounts commit what they have acknowledged, without pausing them. Requests that arrive during
+ * a round share the next one. A stale session is reported, but neither awaited nor ended.
  * Thread-safe; never blocks.
  */
 final class FlushBarrier {
@@ -26,13 +27,14 @@ final class FlushBarrier {
 
   private final Leases leases;
   private final Predicate<SessionId> isStale;
-  private final LinkedBlockingQueue<CompletableFuture<Set<SessionId>>> waiting =
-      new LinkedBlockingQueue<>(WAITING_MAX);
+  private final LinkedBlockingQueue<Request> waiting = new LinkedBlockingQueue<>(WAITING_MAX);
 
   /** Confined to {@link #look}, as {@link #round} is. */
-  private final List<CompletableFuture<Set<SessionId>>> served = new ArrayList<>();
+  private final List<Request> served = new ArrayList<>();
 
   private @Nullable Round round;
+
+  private record Request(Predicate<SessionId> scope, CompletableFuture<Set<SessionId>> done) {}
 
   private record Round(LeaseTable table, FlushRound flush, long beganNanos) {}
 
@@ -41,10 +43,12 @@ final class FlushBarrier {
     this.isStale = isStale;
   }
 
-  /** Completes with the sessions that have not flushed; or NotLeaderException, or EAGAIN. */
-  CompletableFuture<Set<SessionId>> request() {
+  /**
+   * Completes with the sessions in scope that have not flushed; or NotLeaderException, or EAGAIN.
+   */
+  CompletableFuture<Set<SessionId>> request(Predicate<SessionId> scope) {
     CompletableFuture<Set<SessionId>> done = new CompletableFuture<>();
-    return waiting.offer(done)
+    return waiting.offer(new Request(scope, done))
         ? done
         : CompletableFuture.failedFuture(
             new FsException(Errno.EAGAIN, WAITING_MAX + " flushes are waiting; try again"));
@@ -56,9 +60,11 @@ final class FlushBarrier {
       Set<SessionId> pending = leases.with(table -> advance(table, nowNanos));
       if (pending == null) {
         round = null;
-        served.forEach(done -> done.completeExceptionally(new NotLeaderException(null)));
+        served.forEach(one -> one.done.completeExceptionally(new NotLeaderException(null)));
       } else if (round == null) {
-        served.forEach(done -> done.complete(pending));
+        served.forEach(
+            one ->
+                one.done.complete(pending.stream().filter(one.scope).collect(Collectors.toSet())));
       } else {
         return;
       }
@@ -66,15 +72,20 @@ final class FlushBarrier {
     }
   }
 
+  private boolean isInScope(SessionId session) {
+    return served.stream().anyMatch(one -> one.scope.test(session));
+  }
+
   /** Clears {@link #round} when it is over. */
   private Set<SessionId> advance(LeaseTable table, long nowNanos) {
     Round current = round;
     if (current == null || current.table != table) {
-      current = new Round(table, table.beginFlush(), nowNanos);
+      current = new Round(table, table.beginFlush(this::isInScope), nowNanos);
     }
     round = current;
     Set<SessionId> pending = current.flush.advance(nowNanos);
-    if (pending.stream().allMatch(isStale) || nowNanos - current.beganNanos >= ROUND_NANOS_MAX) {
+    if (pending.stream().filter(this::isInScope).allMatch(isStale)
+        || nowNanos - current.beganNanos >= ROUND_NANOS_MAX) {
       current.flush.end();
       round = null;
     }

@@ -3,6 +3,7 @@ package io.distfs.server.metadata;
 import io.distfs.rules.apply.QuotaRecalls;
 import io.distfs.rules.query.StateFacts;
 import io.distfs.rules.query.StoredUsage;
+import io.distfs.rules.row.LateDeliveryTable;
 import io.distfs.rules.row.MetaStore;
 import io.distfs.rules.row.Written;
 import io.distfs.server.lease.LeaseTable;
@@ -104,9 +105,14 @@ public final class LeaseDesk {
 
   /** See {@link SystemCommands#flushMounts}. */
   public CompletableFuture<List<AwaitedMount>> flushMounts() {
-    CompletableFuture<Set<SessionId>> unflushed = barrier.request();
+    return flush(_ -> true).thenApply(sessions -> describe(sessions, late()));
+  }
+
+  /** As {@link #flushMounts} for the sessions that pass a filter. */
+  public CompletableFuture<Set<SessionId>> flush(Predicate<SessionId> scope) {
+    CompletableFuture<Set<SessionId>> unflushed = barrier.request(scope);
     lookSoon();
-    return unflushed.thenApply(sessions -> describe(sessions, late()));
+    return unflushed;
   }
 
   /**
@@ -164,6 +170,7 @@ public final class LeaseDesk {
       if (new StoredUsage(snapshot).hasQuotas()) { // the last leader's recalls may have been lost
         table.revokeWriters(rows, nanoClock.getAsLong());
       }
+      LateDeliveryTable.enabled(snapshot).forEach(table.staleReaders()::enable);
       leases.become(table);
     }
   }

@@ -44,6 +44,7 @@ final class ChangeWatch {
           Mutation.SetSessionMode _,
           Mutation.TakeLeases _,
           Mutation.MarkStale _,
+          Mutation.LateDelivery _,
           Mutation.RaiseOrphanFloor _,
           Mutation.CloseSession _,
           Mutation.ExpireSession _,

@@ -38,7 +38,7 @@ class FlushBarrierTest {
   }
 
   private CompletableFuture<Set<SessionId>> request(long nowNanos) {
-    CompletableFuture<Set<SessionId>> done = barrier.request();
+    CompletableFuture<Set<SessionId>> done = barrier.request(_ -> true);
     barrier.look(nowNanos);
     return done;
   }

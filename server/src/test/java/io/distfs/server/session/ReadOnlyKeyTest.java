@@ -132,7 +132,8 @@ final class ReadOnlyKeyTest {
     unlink();
     pass(
         EVICTED_SECONDS,
-        () -> reader.keepAlive(new LeasedKeepAlive(reader.id, Generation.NONE, 0, false, 1)));
+        () ->
+            reader.keepAlive(new LeasedKeepAlive(reader.id, Generation.NONE, 0, false, 1, false)));
 
     assertThat(leader.facts().hasSession(reader.id)).isTrue();
     assertThat(leader.facts().inodes()).isEqualTo(1);

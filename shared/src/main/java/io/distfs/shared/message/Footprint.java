@@ -203,6 +203,7 @@ public record Footprint(
       case Mutation.Members members -> noInodes(kindOf(members.change()));
       case Mutation.TakeLeases _ -> noInodes(MutationKind.TAKE_LEASES);
       case Mutation.RaiseOrphanFloor _ -> noInodes(MutationKind.ORPHAN_FLOOR);
+      case Mutation.LateDelivery _ -> noInodes(MutationKind.LATE_DELIVERY);
       case Mutation.MarkStale _ -> noInodes(MutationKind.MARK_STALE);
       case Mutation.ResumeSession _ -> noInodes(MutationKind.RESUME_SESSION);
       case Mutation.SetSessionMode _ -> noInodes(MutationKind.SESSION_MODE);

@@ -14,17 +14,19 @@ import org.jspecify.annotations.Nullable;
  * @param clean neither a write lease nor anything dirty is left of its commands up to this sequence
  * @param takesContentLeases accepts the offer of an earlier reply; older leaders respond EBADMSG
  * @param orphanPosition as in {@link KeepAlive}; any leader that offers content leases tolerates it
+ * @param deliversLate the mount supports {@link Mutation.LateDelivery}; tolerated like the position
  */
 public record LeasedKeepAlive(
     SessionId session,
     Generation generation,
     long clean,
     boolean takesContentLeases,
-    long orphanPosition) {
-  /** Without an orphan position. */
+    long orphanPosition,
+    boolean deliversLate) {
+  /** As version 0.3 sends it. */
   public LeasedKeepAlive(
       SessionId session, Generation generation, long clean, boolean takesContentLeases) {
-    this(session, generation, clean, takesContentLeases, KeepAlive.NO_POSITION);
+    this(session, generation, clean, takesContentLeases, KeepAlive.NO_POSITION, false);
   }
 
   /** In the form that every leader reads. */

@@ -629,6 +629,39 @@ public sealed interface Mutation {
    */
   record MarkStale(SessionId session, long clean) implements Mutation {}
 
+  /**
+   * Internal: the leader tracks which sessions have read what a stale session may have dirty.
+   *
+   * @param readers only for {@link Step#READ}; {@link SessionId#SYSTEM} is an unknown reader
+   */
+  record LateDelivery(Step step, SessionId session, List<SessionId> readers) implements Mutation {
+    /** The most readers in one command. */
+    public static final int READERS_MAX = 1024;
+
+    public LateDelivery {
+      readers = List.copyOf(readers);
+    }
+
+    /** Without readers. */
+    public LateDelivery(Step step, SessionId session) {
+      this(step, session, List.of());
+    }
+
+    /** What happens to the session. */
+    public enum Step {
+      /** As {@link TakeLeases}, for a mount that supports late delivery. */
+      ENABLE,
+      /** The readers get the committed state, and the stale session is fenced. */
+      READ,
+      /** Another session needs a write lease of the fenced session, which has to end. */
+      CONFLICT,
+      /** The readers have released their leases: lifts the fence, unless there was a conflict. */
+      RESUME,
+      /** The session has delivered its changes, so its readers are no longer tracked. */
+      FINISH
+    }
+  }
+
   /** Changes how quotas treat the session that sends it, until that ends. None. */
   record SetSessionMode(SessionMode mode) implements Mutation {}
 

@@ -34,6 +34,9 @@ public final class LeaseCodec {
   /** Tag of an empty field in a reply: there is room for write-behind without inline data. */
   private static final int INLINE_FULL = 3;
 
+  /** Tag of an empty field in a request. */
+  private static final int DELIVERS_LATE = 7;
+
   /** Tags of empty fields in a reply. */
   private static final Map<LeasedKeepAlive.Hint, Integer> HINTS =
       Map.of(
@@ -51,9 +54,11 @@ public final class LeaseCodec {
           IdCodec.write(writer, value.session());
           write(writer, value.generation());
           writer.u63("clean up to", value.clean());
-          KeepAliveCodec.withPosition(
-                  contentLeaseFields(value.takesContentLeases()), value.orphanPosition())
-              .writeLast(writer);
+          TaggedFields fields = contentLeaseFields(value.takesContentLeases());
+          if (value.deliversLate()) {
+            fields.put(DELIVERS_LATE, _ -> {});
+          }
+          KeepAliveCodec.withPosition(fields, value.orphanPosition()).writeLast(writer);
         });
   }
 
@@ -76,7 +81,8 @@ public final class LeaseCodec {
               generation,
               clean,
               fields.has(CONTENT_LEASES),
-              KeepAliveCodec.position(fields));
+              KeepAliveCodec.position(fields),
+              fields.has(DELIVERS_LATE));
         });
   }
 

@@ -27,6 +27,7 @@ public final class MutationCodec {
   private static final int COLLECT_ORPHANS = 18;
   private static final int RECLAIM_DONE = 19;
   private static final int RAISE_ORPHAN_FLOOR = 78;
+  private static final int LATE_DELIVERY = 79;
   private static final int APPEND_DATA = 30;
   private static final int SET_LOCK = 40;
   private static final int UNLOCK_OWNER = 41;
@@ -137,6 +138,7 @@ public final class MutationCodec {
       case Mutation.Access access -> AccessCodec.write(writer, access.change());
       case Mutation.TakeLeases take -> IdCodec.write(writer, take.session());
       case Mutation.RaiseOrphanFloor floor -> writer.u63("orphan sequence", floor.orphanSequence());
+      case Mutation.LateDelivery late -> SessionMutationCodec.write(writer, late);
       case Mutation.MarkStale mark -> SessionMutationCodec.write(writer, mark);
       case Mutation.CountUsage _ -> {}
       case Mutation.ResumeSession resume -> writer.uuid(resume.nonce());
@@ -229,6 +231,7 @@ public final class MutationCodec {
       case CLAIM -> TogetherCodec.readClaim(reader);
       case TAKE_LEASES -> new Mutation.TakeLeases(IdCodec.readSession(reader));
       case RAISE_ORPHAN_FLOOR -> new Mutation.RaiseOrphanFloor(reader.u63("orphan sequence"));
+      case LATE_DELIVERY -> SessionMutationCodec.readLateDelivery(reader);
       case MARK_STALE -> SessionMutationCodec.readMarkStale(reader);
       case COUNT_USAGE -> new Mutation.CountUsage();
       case MEMBERS -> new Mutation.Members(MemberCodec.readChange(reader));
@@ -299,6 +302,7 @@ public final class MutationCodec {
       case Mutation.Access _ -> ACCESS;
       case Mutation.TakeLeases _ -> TAKE_LEASES;
       case Mutation.RaiseOrphanFloor _ -> RAISE_ORPHAN_FLOOR;
+      case Mutation.LateDelivery _ -> LATE_DELIVERY;
       case Mutation.MarkStale _ -> MARK_STALE;
       case Mutation.CountUsage _ -> COUNT_USAGE;
       case Mutation.Together _ -> TOGETHER;

@@ -1,12 +1,18 @@
 package io.distfs.shared.wire;
 
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.Mutation.LateDelivery.Step;
 import io.distfs.shared.message.SessionMode;
 import java.util.List;
 
 /** Bytes of the mutations of sessions, grants, orphans and reclaimed blocks. Stateless. */
 final class SessionMutationCodec {
+  /** In the order of their tags, from 1. */
+  private static final List<Step> STEPS =
+      List.of(Step.ENABLE, Step.READ, Step.CONFLICT, Step.RESUME, Step.FINISH);
+
   private SessionMutationCodec() {}
 
   static void write(WireWriter writer, Mutation.OpenSession open) {
@@ -75,6 +81,24 @@ final class SessionMutationCodec {
 
   static Mutation.MarkStale readMarkStale(WireReader reader) {
     return new Mutation.MarkStale(IdCodec.readSession(reader), reader.u63("clean sequence"));
+  }
+
+  static void write(WireWriter writer, Mutation.LateDelivery late) {
+    writer.u8(STEPS.indexOf(late.step()) + 1);
+    IdCodec.write(writer, late.session());
+    writer.count16("readers", late.readers().size(), Mutation.LateDelivery.READERS_MAX);
+    late.readers().forEach(session -> IdCodec.write(writer, session));
+  }
+
+  static Mutation.LateDelivery readLateDelivery(WireReader reader) {
+    int tag = reader.u8();
+    if (tag < 1 || tag > STEPS.size()) {
+      throw reader.unknown("step of a late delivery", tag);
+    }
+    SessionId session = IdCodec.readSession(reader);
+    int count = reader.count16("readers", Mutation.LateDelivery.READERS_MAX, Long.BYTES);
+    return new Mutation.LateDelivery(
+        STEPS.get(tag - 1), session, Decoding.readAll(reader, count, IdCodec::readSession));
   }
 
   static void write(WireWriter writer, Mutation.CollectOrphans collect) {

@@ -60,7 +60,7 @@ final class LeaseSamples {
             LeaseCodec::decodeKept),
         new Sample<>(
             "lease/keep-alive-with-position",
-            new LeasedKeepAlive(SESSION, GENERATION, 77, false, 14),
+            new LeasedKeepAlive(SESSION, GENERATION, 77, false, 14, false),
             LeaseCodec::encodeKeepAlive,
             LeaseCodec::decodeKeepAlive),
         new Sample<>(

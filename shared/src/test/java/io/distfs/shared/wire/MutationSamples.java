@@ -264,6 +264,12 @@ public final class MutationSamples {
         new Mutation.Delegation(
             new DelegationChange.Surrender(delegated, 7, new SessionId(6), true)));
     all.put("raise-orphan-floor", new Mutation.RaiseOrphanFloor(17));
+    all.put(
+        "late-delivery",
+        new Mutation.LateDelivery(
+            Mutation.LateDelivery.Step.READ,
+            new SessionId(6),
+            List.of(SessionId.SYSTEM, new SessionId(7))));
     all.put("mark-stale", new Mutation.MarkStale(new SessionId(6), 9));
     all.put(
         "together",

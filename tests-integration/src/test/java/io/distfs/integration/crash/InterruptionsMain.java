@@ -18,8 +18,9 @@ import org.awaitility.Awaitility;
 
 /**
  * Pauses one working mount and partitions another beyond the session timeout: {@code
- * InterruptionsMain DIRECTORY ROUNDS}. Meanwhile a third mount copies the tree of one of them,
- * which is a conflict. Needs root and a private network.
+ * InterruptionsMain DIRECTORY ROUNDS}. Meanwhile a third mount copies the tree of one of them and
+ * then makes a change, which is a conflict. It only copies the tree of the other. Needs root and a
+ * private network.
  */
 final class InterruptionsMain {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -84,7 +85,10 @@ final class InterruptionsMain {
               Interruption.PARTITION.begin(partitioned),
               "sleep " + LENGTH.toSeconds(),
               "cp -a '%s' '%s'"
-                  .formatted(witness.path(contended.directory()), folder.resolve("seen"))));
+                  .formatted(witness.path(contended.directory()), folder.resolve("seen")),
+              "touch '%s'".formatted(witness.path("copied" + round)),
+              "cp -a '%s' '%s'"
+                  .formatted(witness.path(alone.directory()), folder.resolve("read"))));
       over.set(true);
       System.out.printf("round %d, no conflict: %s%n", round, judgeAlone(alone));
       System.out.printf(

@@ -66,6 +66,9 @@ enum Action {
   FOLLOW_PAGED(Kind.PAGED, 0),
   ROTATE_PAGED(Kind.PAGED, 0),
 
+  // By a caller, on a shared file; only in the scenarios of PauseMaker.
+  LOCKED_WRITE(Kind.LOCKED, 1),
+
   // By the administrator.
   SNAPSHOT(Kind.ADMIN, 4),
   DELETE_SNAPSHOT(Kind.ADMIN, 2),
@@ -146,6 +149,7 @@ enum Action {
     LARGE,
     DELIVERY,
     PAGED,
+    LOCKED,
     ADMIN,
     STORAGE,
     SUCCESSION,
@@ -156,7 +160,12 @@ enum Action {
     MOUNT_FAULT;
 
     boolean isCall() {
-      return this == SHARED || this == OWN || this == LARGE || this == DELIVERY || this == PAGED;
+      return this == SHARED
+          || this == OWN
+          || this == LARGE
+          || this == DELIVERY
+          || this == PAGED
+          || this == LOCKED;
     }
 
     boolean isFault() {

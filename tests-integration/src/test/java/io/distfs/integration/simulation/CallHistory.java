@@ -66,7 +66,8 @@ final class CallHistory {
      * mounts see. So a read there counts as lasting as long as that change.
      */
     private Call answered(Operation operation, String answer) {
-      long from = begunNanos;
+      long from =
+          answer.equals(Operation.DONE) ? begunNanos : doubts.oldestVisible(begunNanos, endedNanos);
       long to = endedNanos;
       for (Entry other : entries) {
         if (operation instanceof Operation.Read(String name)

@@ -47,6 +47,7 @@ final class Cluster {
   final SimulatedNetwork network;
   final SimulatedLog log;
   final Witness witness;
+  final MissedChanges missedChanges;
   final Troubles troubles;
   final List<SimulatedServer> servers = new ArrayList<>();
   final List<SimulatedMount> mounts = new ArrayList<>();
@@ -101,6 +102,7 @@ final class Cluster {
                 scenario.get(Knob.REPLICAS),
                 Scheduler.current().now());
     witness = new Witness(simulator, born, coverage);
+    missedChanges = new MissedChanges(this);
     Set<ServerId> founders =
         born.servers().stream().map(ServerInfo::id).collect(Collectors.toSet());
     log =

@@ -33,6 +33,9 @@ final class Coverage {
 
   void add(Mutation mutation) {
     counts.merge("command " + Footprint.of(mutation).kind(), 1L, Long::sum);
+    if (mutation instanceof Mutation.LateDelivery late) {
+      counts.merge("late delivery " + late.step(), 1L, Long::sum);
+    }
     if (mutation instanceof Mutation.Together together) {
       together.parts().forEach(part -> add(part.mutation()));
     }

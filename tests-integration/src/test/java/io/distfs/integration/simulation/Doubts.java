@@ -10,8 +10,11 @@ import java.util.List;
 final class Doubts {
   private final List<Span> losses = new ArrayList<>();
   private final List<Span> syncs = new ArrayList<>();
+  private final List<Miss> misses = new ArrayList<>();
 
   private record Span(long fromNanos, long toNanos) {}
+
+  private record Miss(Span span, long oldestNanos) {}
 
   /** A loss may have occurred at some time in this span. */
   void lost(long fromNanos, long toNanos) {
@@ -26,6 +29,28 @@ final class Doubts {
   boolean isOpen() {
     return !losses.isEmpty()
         && syncs.stream().noneMatch(sync -> losses.getLast().toNanos < sync.fromNanos);
+  }
+
+  /** When the last fsync began that had ended by then, or 0. */
+  long syncedBefore(long nanos) {
+    return syncs.stream()
+        .filter(sync -> sync.toNanos < nanos)
+        .mapToLong(Span::fromNanos)
+        .max()
+        .orElse(0);
+  }
+
+  /** In this span its reads may show an older state: see {@link MissedChanges}. */
+  void missed(long fromNanos, long toNanos, long oldestNanos) {
+    misses.add(new Miss(new Span(fromNanos, toNanos), oldestNanos));
+  }
+
+  /** The time of the oldest state that a read may show. */
+  long oldestVisible(long begunNanos, long endedNanos) {
+    return misses.stream()
+        .filter(miss -> miss.span.fromNanos <= endedNanos && begunNanos <= miss.span.toNanos)
+        .mapToLong(Miss::oldestNanos)
+        .reduce(begunNanos, Math::min);
   }
 
   int count() {

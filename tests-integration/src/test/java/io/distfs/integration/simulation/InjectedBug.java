@@ -28,7 +28,8 @@ record InjectedBug(String name, List<SourceEdit> edits, Supplier<ServerParts> pa
             ofSuccession().stream(),
             ofPages().stream(),
             ofOrphans().stream(),
-            released().stream())
+            released().stream(),
+            ofPauses().stream())
         .flatMap(Function.identity())
         .toList();
   }
@@ -44,6 +45,8 @@ record InjectedBug(String name, List<SourceEdit> edits, Supplier<ServerParts> pa
       first = PageMaker.SEED_FIRST;
     } else if (isAmong(ofOrphans())) {
       first = CrowdMaker.SEED_FIRST;
+    } else if (isAmong(ofPauses())) {
+      first = PauseMaker.SEED_FIRST;
     }
     return first + ".." + (first + 499);
   }
@@ -78,6 +81,43 @@ record InjectedBug(String name, List<SourceEdit> edits, Supplier<ServerParts> pa
                     "LeasedKernel",
                     "kernel.dropPages(inode, 0, PageSet.END)",
                     "kernel.drop(inode, false)"))));
+  }
+
+  private static List<InjectedBug> ofPauses() {
+    String table = "server/lease/LeaseTable";
+    String marking = "store(transition, state.reported(newest)";
+    return List.of(
+        inSource(
+            "A_LATE_CHANGE_OVERWRITES_A_NEWER_ONE",
+            List.of(
+                new SourceEdit(
+                    "server",
+                    table,
+                    "writers.other(by, one.inode()) != null",
+                    "writers.others(by, one.inode()).stream()"
+                        + ".anyMatch(id -> !sessions.containsKey(id) || !sessions.get(id).silent)"))),
+        inSource(
+            "A_DELIVERY_FOLLOWS_A_LOST_LOCK",
+            List.of(
+                new SourceEdit(
+                    "rules",
+                    "rules/apply/Sessions",
+                    marking,
+                    "LockRule.endSession(transition, wish.session());" + marking))),
+        inSource(
+            "A_DELIVERY_FOLLOWS_A_READERS_CHANGE",
+            List.of(
+                new SourceEdit(
+                    "rules",
+                    "rules/apply/LateDeliveryRule",
+                    "writers.remove(command.session());",
+                    "writers.clear();"))),
+        inSource(
+            "A_LOCK_IS_KEPT_AFTER_A_LOSS",
+            List.of(new SourceEdit("client", "client/lock/Locks", "failOpens(inode);", ""))),
+        inSource(
+            "A_READER_KEEPS_ITS_LEASE_AT_A_RETURN",
+            List.of(new SourceEdit("server", table, "staleReaders.leased(writer, inode)", "{}"))));
   }
 
   private static List<InjectedBug> ofOrphans() {

@@ -305,6 +305,7 @@ final class OwnTree {
    * Any mount reads a file, which must be as it was last written unless a call was at work on it.
    */
   void compare(SimulatedKernel reader, String file) {
+    long begun = simulator.now();
     int version = model.version();
     byte[] wanted = model.files().get(file);
     byte[] found;
@@ -316,7 +317,10 @@ final class OwnTree {
       }
       found = null;
     }
-    if (model.isSteady(file, version) && !Arrays.equals(found, wanted) && !mayBeLosing()) {
+    if (model.isSteady(file, version)
+        && !Arrays.equals(found, wanted)
+        && !mayBeLosing()
+        && (reader.equals(kernel) || !owner.mayBeMissedSince(begun))) {
       throw new Violation(
           Invariant.COHERENCE,
           "%s/%s reads as %s, but was written as%n%s"

@@ -61,6 +61,9 @@ final class ScenarioMaker {
     RandomGenerator topology = Simulator.stream(seed, "topology");
     Map<Knob, Integer> knobs = new EnumMap<>(Knob.class);
     Stream.of(Knob.values()).forEach(knob -> knobs.put(knob, knob.draw(topology)));
+    if (PauseMaker.takes(seed)) {
+      return PauseMaker.of(seed, knobs);
+    }
     if (CrowdMaker.takes(seed)) {
       return CrowdMaker.of(seed, knobs);
     }

@@ -48,6 +48,7 @@ final class SharedFiles {
   /** Inline data, a part of a block, and blocks. */
   private static final int[] REGION_BYTES = {104, 4096, 20_000, 72_000, 264_000};
 
+  private static final Duration HOLD = Duration.ofMillis(300);
   private static final int MODE_BITS = 07777;
   private static final int REGION_STRIDE = 300_000;
   private static final int LOG_BYTES_MAX = 64 << 10;
@@ -139,6 +140,7 @@ final class SharedFiles {
         case APPEND -> append();
         case READ_LOG -> readLog();
         case LOCK -> lock(files.get(target % files.size()), step.detail());
+        case LOCKED_WRITE -> lockedWrite(target % files.size(), target % REGION_BYTES.length);
         case FSYNC -> daemon.sync(() -> vfs.syncDirectory(directories.getFirst()));
         default -> throw new IllegalArgumentException(step.toString());
       }
@@ -366,26 +368,29 @@ final class SharedFiles {
     }
 
     private void write(int file, int region, boolean syncs) {
-      int write = ++values;
-      byte[] bytes = Patterns.of(write, REGION_BYTES[region]);
       boolean _ =
           kernel.use(
               vfs.open(files.get(file), READ_WRITE, ROOT),
               open -> {
-                record(
-                    ends(file, region)
-                        .<Operation>map(end -> new Operation.Put(end, valueOf(write)))
-                        .toList(),
-                    () -> {
-                      int _ = kernel.write(open, (long) region * REGION_STRIDE, bytes);
-
-                      return List.of(Operation.DONE, Operation.DONE);
-                    });
-                if (syncs) {
-                  daemon.sync(() -> vfs.sync(open, false));
-                }
+                write(open, region, syncs);
                 return true;
               });
+    }
+
+    private void write(Vfs.OpenFile open, int region, boolean syncs) {
+      int write = ++values;
+      byte[] bytes = Patterns.of(write, REGION_BYTES[region]);
+      record(
+          ends(files.indexOf(open.inode()), region)
+              .<Operation>map(end -> new Operation.Put(end, valueOf(write)))
+              .toList(),
+          () -> {
+            int _ = kernel.write(open, (long) region * REGION_STRIDE, bytes);
+            return List.of(Operation.DONE, Operation.DONE);
+          });
+      if (syncs) {
+        daemon.sync(() -> vfs.sync(open, false));
+      }
     }
 
     private void read(int file, int region) {
@@ -431,16 +436,46 @@ final class SharedFiles {
                   StandardCharsets.UTF_8));
     }
 
+    /** Holds a lock for long enough that a fault can take it, with the write under it. */
+    private void lockedWrite(int file, int region) {
+      boolean _ =
+          kernel.use(
+              vfs.open(files.get(file), READ_WRITE, ROOT),
+              open -> {
+                vfs.lock(open, exclusiveLock(), true);
+                boolean hadLostSession = daemon.hasLostSession();
+                long from = simulator.read();
+                write(open, region, false);
+                Cluster.sleep(HOLD);
+                holdings.add(new Holding(daemon, open.inode(), from, simulator.read()));
+                if (!hadLostSession && daemon.hasLostSession()) {
+                  requireUnusable(open, region, from);
+                }
+                return true;
+              });
+    }
+
+    /** Lost data is reported only once or twice, but a lost lock until the close. */
+    private void requireUnusable(Vfs.OpenFile open, int region, long lockedNanos) {
+      for (int attempt = 0; attempt < 5; attempt++) {
+        try {
+          write(open, region, true);
+          throw new Violation(
+              Invariant.DURABILITY, daemon.process + " writes under a lock that it has lost");
+        } catch (FsException e) {
+          daemon.requireCause(e, lockedNanos, "a write under a lost lock");
+        }
+      }
+    }
+
+    private FileLock exclusiveLock() {
+      return new FileLock(
+          FileLock.Kind.FLOCK, FileLock.Mode.EXCLUSIVE, 0, Long.MAX_VALUE, number + 1, number + 1);
+    }
+
     /** Many locks in a row get a delegation. */
     private void lock(InodeId inode, int detail) {
-      var lock =
-          new FileLock(
-              FileLock.Kind.FLOCK,
-              FileLock.Mode.EXCLUSIVE,
-              0,
-              Long.MAX_VALUE,
-              number + 1,
-              number + 1);
+      FileLock lock = exclusiveLock();
       boolean _ =
           kernel.use(
               vfs.open(inode, READ_WRITE, ROOT),

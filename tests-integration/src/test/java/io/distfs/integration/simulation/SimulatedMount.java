@@ -25,6 +25,7 @@ final class SimulatedMount {
   private static final Duration EXIT = Duration.ofMillis(10);
 
   final Host host;
+  final List<Daemon> daemons = new ArrayList<>();
   final List<Daemon> killed = new ArrayList<>();
   private final Cluster cluster;
   private final Duration skew;
@@ -68,6 +69,11 @@ final class SimulatedMount {
     /** Fails unless a fault explains the error. */
     void requireCause(FsException error, long begunNanos, Object call) {
       cluster.troubles.requireCause(error, host, begunNanos, hasLostSession, call);
+    }
+
+    /** See {@link MissedChanges}. */
+    boolean mayBeMissedSince(long nanos) {
+      return cluster.missedChanges.includeThoseOf(this, nanos);
     }
 
     boolean isShortOfSpace() {
@@ -137,6 +143,7 @@ final class SimulatedMount {
             "main",
             () -> {
               daemon = Cluster.await(this::start, "a mount");
+              daemons.add(daemon);
               onMounted.accept(daemon);
             });
   }

@@ -44,13 +44,19 @@ final class SimulationIT {
   @Tag("core")
   void fixedSeedsAndStoredScenariosKeepAllInvariants() throws IOException {
     List<String> seeds =
-        List.of("1..50", "10001..10025", "12001..12025", "13001..13050", "15001..15005");
+        List.of(
+            "1..50",
+            "10001..10025",
+            "12001..12025",
+            "13001..13050",
+            "15001..15005",
+            "16001..16010");
     List<String> scenarios = storedScenarios().stream().map(file -> file + ":1").toList();
 
     assertPass(
         SHORT_MAX,
         Stream.concat(seeds.stream(), scenarios.stream()).toList(),
-        155 + scenarios.size());
+        165 + scenarios.size());
   }
 
   /** {@code ./run-tests --extended} takes the first of the fresh seeds from the commit's hash. */
@@ -144,5 +150,11 @@ final class SimulationIT {
   @Tag("full")
   void seeds15001To16000KeepAllInvariants() {
     assertPass(LONG_MAX, List.of("15001..16000"), 1000);
+  }
+
+  @Test
+  @Tag("full")
+  void seeds16001To18000KeepAllInvariants() {
+    assertPass(LONG_MAX, List.of("16001..18000"), 2000);
   }
 }

@@ -32,7 +32,7 @@ final class Witness {
   private final Coverage coverage;
   private final Map<SessionId, String> clients = new HashMap<>();
   private Consumer<String> onExpiry = _ -> {};
-  private Consumer<Result> onResult = _ -> {};
+  private final List<Consumer<Result>> onResult = new ArrayList<>();
   private final List<Consumer<Command>> onCommand = new ArrayList<>();
 
   Witness(Simulator simulator, ClusterMap born, Coverage coverage) {
@@ -67,7 +67,7 @@ final class Witness {
       return;
     }
     coverage.add(command.mutation());
-    onResult.accept(outcome.result());
+    onResult.forEach(listener -> listener.accept(outcome.result()));
     onCommand.forEach(listener -> listener.accept(command));
     if (command.mutation() instanceof Mutation.OpenSession open
         && outcome.result() instanceof Result.SessionOpened opened) {
@@ -85,7 +85,7 @@ final class Witness {
 
   /** Tells the result of each command that succeeds. */
   void onResult(Consumer<Result> listener) {
-    onResult = listener;
+    onResult.add(listener);
   }
 
   /** Tells each command that succeeds. */

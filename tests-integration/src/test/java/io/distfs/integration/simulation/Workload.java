@@ -162,7 +162,7 @@ final class Workload {
     }
 
     private void carryOut(Step step) {
-      if (step.action().kind == Action.Kind.SHARED) {
+      if (step.action().kind == Action.Kind.SHARED || step.action() == Action.LOCKED_WRITE) {
         shared.new Caller(daemon, number).run(step);
       } else if (step.action().kind == Action.Kind.LARGE) {
         large.orElseThrow().run(daemon, number, step);
