@@ -112,8 +112,8 @@ final class ClientFiles implements AutoCloseable {
     }
   }
 
-  /** Looks the name up first, as the kernel does. */
-  Vfs.OpenFile create(Path path) {
+  /** Looks a new name up, as the kernel does, and returns its directory. */
+  private InodeId lookUpNew(Path path) {
     InodeId parent = parent(path);
     try {
       if (!vfs.isKnownAbsent(parent, name(path))) {
@@ -124,8 +124,12 @@ final class ClientFiles implements AutoCloseable {
         throw e;
       }
     }
+    return parent;
+  }
+
+  Vfs.OpenFile create(Path path) {
     return vfs.create(
-        parent, name(path), NewMode.of(0100644), O_CREAT | O_WRONLY, Credentials.ROOT);
+        lookUpNew(path), name(path), NewMode.of(0100644), O_CREAT | O_WRONLY, Credentials.ROOT);
   }
 
   /** Creates, fills and closes a file. */
@@ -170,7 +174,7 @@ final class ClientFiles implements AutoCloseable {
   }
 
   void rename(Path from, Path to) {
-    vfs.rename(parent(from), name(from), parent(to), name(to), 0, Credentials.ROOT);
+    vfs.rename(parent(from), name(from), lookUpNew(to), name(to), 0, Credentials.ROOT);
   }
 
   void remove(Path path) {

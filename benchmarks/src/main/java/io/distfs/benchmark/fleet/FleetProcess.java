@@ -16,7 +16,9 @@ final class FleetProcess implements AutoCloseable {
                 "-Xms" + (256 + 8 * clients) + "m",
                 "-Xmx" + (512 + 16 * clients) + "m",
                 "-XX:MaxDirectMemorySize=" + (512 + 64 * clients) + "m",
-                "-XX:+UseG1GC",
+                // G1 allocates under a lock, at which the threads of all clients would queue.
+                "-XX:+UseParallelGC",
+                "-XX:+UseTransparentHugePages",
                 "-XX:TieredStopAtLevel=1", // the servers need the cores more
                 // Each mount has its own carriers and arenas. With two for all clients, tasks
                 // starve and event loops wait for each other until leases expire.

@@ -3,6 +3,9 @@ package io.distfs.benchmark.fleet;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.workload.Latencies;
 import java.util.Arrays;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -10,11 +13,10 @@ import org.slf4j.LoggerFactory;
 final class Tally {
   private static final Logger LOG = LoggerFactory.getLogger(Tally.class);
 
-  /** More than the largest fleet performs in a phase. */
-  private static final int OPERATIONS_MAX = 1 << 20;
+  /** Lock-free: hundreds of threads would queue behind a lock's preempted holder. */
+  private final Queue<Long> nanos = new ConcurrentLinkedQueue<>();
 
-  private final Latencies latencies = new Latencies(OPERATIONS_MAX);
-  private int errors;
+  private final AtomicLong errors = new AtomicLong();
 
   /** The operations include those that failed. */
   record Total(long operations, long errors, long p99Nanos) {
@@ -32,21 +34,18 @@ final class Tally {
     long startNanos = System.nanoTime();
     try {
       operation.run();
-      add(startNanos, 0);
+
     } catch (FsException e) {
       LOG.error("an operation failed", e);
-      add(startNanos, 1);
+      errors.incrementAndGet();
     }
+    nanos.add(System.nanoTime() - startNanos);
   }
 
-  private synchronized void add(long startNanos, int failures) {
-    if (!latencies.add(System.nanoTime() - startNanos)) {
-      throw new IllegalStateException("more than " + OPERATIONS_MAX + " operations");
-    }
-    errors += failures;
-  }
-
-  synchronized Total total() {
-    return new Total(latencies.count(), errors, latencies.percentile(99));
+  /** Once all operations have ended. */
+  Total total() {
+    Latencies latencies = new Latencies(nanos.size());
+    nanos.forEach(latencies::add);
+    return new Total(latencies.count(), errors.get(), latencies.percentile(99));
   }
 }
