@@ -369,10 +369,15 @@ public final class WriteBehind {
   /** Sends what is due. Does not block. */
   public void tick() {
     DirtyQueue queue = queue();
+    if (queue == null || queue.count() == 0) {
+      return;
+    }
+    // Busy servers get larger batches, not more of them.
+    boolean isIdle = pace.isIdle() && !queue.isInFlight();
     // A burst has filled its pieces long before; sent late they would all be in the next job's way.
     // Not 0 after a pause: a younger change has just ended that pause, and may begin a burst.
-    long ageNanos = pace.isIdle() ? Pace.IDLE_NANOS : pace.leavingNanos() / (isInBurst() ? 2 : 1);
-    if (queue != null && queue.isDue(ageNanos)) {
+    long ageNanos = isIdle ? Pace.IDLE_NANOS : pace.leavingNanos() / (isInBurst() ? 2 : 1);
+    if (queue.isDue(ageNanos)) {
       endGathering(); // a new file leaves with its content
       var _ = queue.push();
     }

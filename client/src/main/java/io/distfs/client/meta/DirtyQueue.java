@@ -88,6 +88,11 @@ public final class DirtyQueue {
     return pipeline.isDueAhead(ageNanos);
   }
 
+  /** Internal: whether the servers have yet to commit changes that were pushed. */
+  public boolean isInFlight() {
+    return pipeline.isInFlightAhead();
+  }
+
   /** How many changes are not committed; of a session that is over, how many never were. */
   public int count() {
     return pipeline.countAhead();

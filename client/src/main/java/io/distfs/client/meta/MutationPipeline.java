@@ -335,6 +335,16 @@ final class MutationPipeline {
     }
   }
 
+  /** See {@link DirtyQueue#isInFlight}. */
+  boolean isInFlightAhead() {
+    lock.lock();
+    try {
+      return ahead.hasPieces();
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /** See {@link DirtyQueue#count}. */
   int countAhead() {
     lock.lock();

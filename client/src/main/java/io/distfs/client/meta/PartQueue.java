@@ -188,6 +188,11 @@ final class PartQueue {
     }
   }
 
+  /** Whether changes that have left are not committed yet. */
+  boolean hasPieces() {
+    return !pieces.isEmpty();
+  }
+
   /** Whether a piece has no number yet. */
   boolean hasUntaken() {
     return taken < pieces.size();
