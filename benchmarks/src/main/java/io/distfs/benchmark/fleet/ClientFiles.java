@@ -23,7 +23,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Files by path on a client that uses leases and write-behind, as a mount does. Content follows
@@ -38,7 +40,19 @@ final class ClientFiles implements AutoCloseable {
   /** Smaller than a mount's, since all clients share one machine. */
   private static final long BUFFER_BYTES = 16 << 20;
 
+  /** Content is cut from this: generating each byte would cost more than the filesystem does. */
+  private static final ByteBuffer NOISE = noise();
+
   private final Vfs vfs;
+
+  /** As the kernel's dentries. No directory is moved or removed. */
+  private final Map<Path, InodeId> directories = new ConcurrentHashMap<>();
+
+  private static ByteBuffer noise() {
+    byte[] bytes = new byte[8 * REQUEST_BYTES];
+    new SplittableRandom(0).nextBytes(bytes);
+    return ByteBuffer.wrap(bytes);
+  }
 
   /** Registers the key that all clients of a run share: creating one takes a second. */
   static void enrol(Path directory, String token) {
@@ -168,9 +182,8 @@ final class ClientFiles implements AutoCloseable {
   }
 
   private static ByteBuffer next(SplittableRandom random, int bytesLeft) {
-    byte[] content = new byte[Math.min(bytesLeft, REQUEST_BYTES)];
-    random.nextBytes(content);
-    return ByteBuffer.wrap(content);
+    return NOISE.slice(
+        random.nextInt(NOISE.capacity() - REQUEST_BYTES), Math.min(bytesLeft, REQUEST_BYTES));
   }
 
   void rename(Path from, Path to) {
@@ -187,16 +200,20 @@ final class ClientFiles implements AutoCloseable {
   }
 
   private InodeId find(Path path) {
-    InodeId inode = InodeId.ROOT;
-    for (Path part : path) {
-      inode = vfs.lookup(inode, name(part)).inode();
-    }
-    return inode;
+    return vfs.lookup(parent(path), name(path)).inode();
   }
 
   private InodeId parent(Path path) {
     Path parent = path.getParent();
-    return parent == null ? InodeId.ROOT : find(parent);
+    if (parent == null) {
+      return InodeId.ROOT;
+    }
+    InodeId inode = directories.get(parent);
+    if (inode == null) {
+      inode = find(parent);
+      directories.put(parent, inode);
+    }
+    return inode;
   }
 
   private static FileName name(Path path) {
