@@ -19,6 +19,12 @@ public final class Pace {
   /** A pause this long ends a burst. The gaps between the commands of a script are shorter. */
   static final long IDLE_NANOS = 50_000_000L;
 
+  /**
+   * With more sessions only a longer pause counts, so that all send 200 such batches a second at
+   * most.
+   */
+  private static final long IDLE_NANOS_PER_SESSION = 5_000_000L;
+
   private static final long HURRY_NANOS = 10_000_000_000L;
 
   /** What a program has changed between two of its own syncs, as a rule. */
@@ -90,8 +96,8 @@ public final class Pace {
   }
 
   /** Whether changes have paused, so that holding them back would not make a larger batch. */
-  boolean isIdle() {
-    return clock.nanos() - changedNanos >= IDLE_NANOS;
+  boolean isIdle(int sessions) {
+    return clock.nanos() - changedNanos >= Math.max(IDLE_NANOS, sessions * IDLE_NANOS_PER_SESSION);
   }
 
   /** At this age changes are sent, and written bytes leave their buffer. */

@@ -373,7 +373,7 @@ public final class WriteBehind {
       return;
     }
     // Busy servers get larger batches, not more of them.
-    boolean isIdle = pace.isIdle() && !queue.isInFlight();
+    boolean isIdle = pace.isIdle(metadata.clusterSessions()) && !queue.isInFlight();
     // A burst has filled its pieces long before; sent late they would all be in the next job's way.
     // Not 0 after a pause: a younger change has just ended that pause, and may begin a burst.
     long ageNanos = isIdle ? Pace.IDLE_NANOS : pace.leavingNanos() / (isInBurst() ? 2 : 1);

@@ -49,6 +49,9 @@ final class OrphanReporter {
   /** Longer than a report takes that has to ask again. */
   private static final Duration REPORT_MAX = Duration.ofSeconds(30);
 
+  /** Dirty changes have left by themselves after this time. */
+  private static final long FLUSH_NANOS = 1_500_000_000L;
+
   private final HeldInodes table;
   private final Function<Query, Answer> queries;
   private final ClientClock clock;
@@ -268,6 +271,9 @@ final class OrphanReporter {
         if (uncommitted != 0 || next.after() != reportedUpTo || newest <= reportedUpTo) {
           wanted = newest > reportedUpTo;
           return; // the next keep-alive brings the page that is needed
+        }
+        if (isDirty && clock.nanos() - wantedSince < FLUSH_NANOS) {
+          return; // passing flushes, so the removals of others would split this client's batches
         }
         Set<InodeId> before = heldReported;
         boolean isComplete = next.upTo() >= newest;

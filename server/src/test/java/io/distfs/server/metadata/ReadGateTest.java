@@ -24,6 +24,7 @@ class ReadGateTest {
   private final ScriptedRaft raft = new ScriptedRaft();
   private final InMemoryMetaStore store = new InMemoryMetaStore();
   private final List<String> heard = new ArrayList<>();
+  private final List<Runnable> delayed = new ArrayList<>();
   private final AtomicLong now = new AtomicLong();
   private final ReadGate gate = gate(Runnable::run);
 
@@ -49,6 +50,11 @@ class ReadGateTest {
     }
 
     @Override
+    public void afterWhile(long nanos, Runnable task) {
+      delayed.add(task);
+    }
+
+    @Override
     public void redirect(@Nullable ServerId leader) {
       heard.add(name + " redirected " + leader);
     }
@@ -70,6 +76,22 @@ class ReadGateTest {
     raft.barriers.remove().complete(null);
     assertThat(heard).containsExactly("a answered", "b answered", "c answered");
     assertThat(raft.barriers).isEmpty();
+  }
+
+  @Test
+  void readsWithinTheSpacingShareOneBarrier() {
+    gate.setSpacing(100);
+    read("a");
+    read("b");
+    assertThat(raft.barriers).isEmpty();
+    delayed.removeFirst().run();
+    raft.barriers.remove().complete(null);
+    assertThat(heard).containsExactly("a answered", "b answered");
+
+    now.set(100);
+    read("c");
+    assertThat(raft.barriers).hasSize(1);
+    assertThat(delayed).isEmpty();
   }
 
   @Test

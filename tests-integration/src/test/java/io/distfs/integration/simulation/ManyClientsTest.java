@@ -10,6 +10,7 @@ import io.distfs.client.vfs.Vfs;
 import io.distfs.rules.row.Records;
 import io.distfs.server.Polling;
 import io.distfs.server.assembly.ServerParts;
+import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Mutation;
@@ -121,6 +122,26 @@ class ManyClientsTest {
         .isSubsetOf(MessageKind.LEASED_KEEP_ALIVE, MessageKind.AWAIT_RECALL);
     assertThat(fleet.renewals.values()).hasSize(200).allMatch(count -> count >= 4);
     assertThat(fleet.members).noneMatch(member -> member.wasStale || member.hasLostSession);
+  }
+
+  @Test
+  void slowLeaderGetsFewerBatchesOfChanges(SimulatedNetwork network) {
+    Fleet fleet = new Fleet(network, 1, CrowdMember.Type.MOUNT);
+    CrowdMember mount = fleet.members.getFirst();
+    InodeId file = mount.create(InodeId.ROOT, "file");
+    fleet.leader().host.requestNanos = 250_000_000;
+    fleet.reset();
+
+    mount.run(
+        vfs -> {
+          for (int mode = 1; mode <= 12; mode++) {
+            var _ = vfs.setAttributes(file, AttributeChange.ofMode(mode), Credentials.ROOT);
+            Cluster.sleep(Duration.ofMillis(110)); // a pause that would send it to an idle leader
+          }
+          vfs.syncAll();
+        });
+
+    assertThat(fleet.commands).filteredOn(Mutation.Together.class::isInstance).hasSizeBetween(1, 6);
   }
 
   @Test
