@@ -78,7 +78,8 @@ final class FileIo {
     return reader.read(file, offset, destination, descriptor.window());
   }
 
-  int write(OpenDescriptor descriptor, long offset, ByteBuffer source, Runnable taken) {
+  int write(
+      OpenDescriptor descriptor, long offset, ByteBuffer source, Runnable taken, Runnable check) {
     int length = source.remaining();
     requireWithinLimit(offset, length);
     OpenInode file = descriptor.file();
@@ -96,7 +97,10 @@ final class FileIo {
           file,
           offset,
           source,
-          from -> descriptor.errors().reportToWrite(() -> from > file.content().size()));
+          from -> {
+            check.run();
+            descriptor.errors().reportToWrite(() -> from > file.content().size());
+          });
       taken.run();
       file.publish(errorsBefore);
     } finally {

@@ -100,7 +100,17 @@ public final class Files {
    * @param taken called when readers here find them, before anybody else is waited for
    */
   public int write(OpenDescriptor descriptor, long offset, ByteBuffer source, Runnable taken) {
-    return io.write(descriptor, offset, source, taken);
+    return write(descriptor, offset, source, taken, () -> {});
+  }
+
+  /**
+   * Internal: as {@link #write(OpenDescriptor, long, ByteBuffer, Runnable)}.
+   *
+   * @param check runs after all waits, under the lock that admits the bytes, and may refuse them
+   */
+  public int write(
+      OpenDescriptor descriptor, long offset, ByteBuffer source, Runnable taken, Runnable check) {
+    return io.write(descriptor, offset, source, taken, check);
   }
 
   /** As {@link io.distfs.client.vfs.Vfs#writeBack}. Earlier losses are left for fsync to report. */

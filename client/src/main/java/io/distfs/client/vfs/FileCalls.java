@@ -1,6 +1,7 @@
 package io.distfs.client.vfs;
 
 import io.distfs.client.access.AccessTimes;
+import io.distfs.client.call.Cancellation;
 import io.distfs.client.file.Files;
 import io.distfs.client.lock.Locks;
 import io.distfs.client.trace.CallTrace;
@@ -63,7 +64,13 @@ final class FileCalls {
     if (offset != Vfs.AT_END) {
       handle.requireChangeable();
     }
-    int written = files.write(handle.descriptor(), offset, source, taken);
+    // A write that has waited must not land over what a later writer or lock holder has written.
+    Runnable check =
+        () -> {
+          Cancellation.check();
+          locks.requireNotLost(handle.locking());
+        };
+    int written = files.write(handle.descriptor(), offset, source, taken, check);
     CallTrace.transferred(0, written);
     locks.requireNotLost(handle.locking()); // lost meanwhile: the writer is told
     return written;

@@ -1,5 +1,6 @@
 package io.distfs.mount.adapter;
 
+import io.distfs.client.call.Cancellation;
 import io.distfs.shared.error.Errno;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -25,8 +26,8 @@ import org.slf4j.LoggerFactory;
  * take up to the deadline of an operation. It only says that there was a signal, once, and not
  * which: so what an interrupt names is looked at again and again until it is answered, and if its
  * caller has SIGKILL pending it is answered EINTR here (a lookup as {@link FailedLookups} says).
- * The operation itself goes on; its own answer comes too late for the kernel, which says ENOENT,
- * and whoever opened a file for it closes it again.
+ * The operation goes on up to a {@link Cancellation} check; its own answer comes too late for the
+ * kernel, which says ENOENT, and whoever opened a file for it closes it again.
  *
  * <p>A killed process closes its files as it goes, and who waits for its end relies on what it
  * wrote and on its locks being free: for that it is given {@link #CLOSING_NANOS_MAX}, all files
@@ -90,7 +91,12 @@ public final class KilledCallers implements AutoCloseable {
 
     /** Whether the caller of the current request has been freed without its result. */
     boolean isAbandoned() {
-      return abandoned == unique;
+      return unique != 0 && abandoned == unique;
+    }
+
+    /** The calling thread serves the request, and cancels it if the caller is freed. */
+    public void bindToThread() {
+      Cancellation.when(this::isAbandoned);
     }
 
     /** The worker begins with a request. */
@@ -167,7 +173,8 @@ public final class KilledCallers implements AutoCloseable {
           return false; // the next look finds it ended, or killed
         }
         if (pid != 0) {
-          LOG.info("process {} was killed; its request continues in the background", pid);
+          LOG.info(
+              "process {} was killed; a change that it has already sent may still be applied", pid);
         }
         slot.abandoned = unique;
         answer.accept(asks == Asks.FOR_A_NAME ? FailedLookups.UNJUDGED : Errno.EINTR, unique);

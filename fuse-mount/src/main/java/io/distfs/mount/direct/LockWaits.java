@@ -170,6 +170,7 @@ final class LockWaits {
   }
 
   private void run(Waiter waiter, long unique, KilledCallers.Slot slot, Wish wish) {
+    slot.bindToThread();
     Errno errno = Errno.EIO;
     try {
       do {

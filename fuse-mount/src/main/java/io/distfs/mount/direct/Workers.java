@@ -278,6 +278,7 @@ final class Workers {
 
   private static void serve(Exchange exchange, KilledCallers.Slot slot, Dispatch dispatch) {
     slot.begin(exchange.unique(), exchange.pid(), asks(exchange.opcode()));
+    slot.bindToThread();
     try {
       dispatch.handle(exchange);
     } catch (RuntimeException | Error e) {

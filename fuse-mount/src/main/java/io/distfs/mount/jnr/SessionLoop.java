@@ -184,6 +184,7 @@ final class SessionLoop {
     calls.begin(
         RequestHeader.opcode(request), RequestHeader.pid(request), RequestHeader.node(request));
     slot.begin(unique, RequestHeader.pid(request), RequestHeader.asks(request));
+    slot.bindToThread();
     try {
       session.fuse().fuse_session_process(session.address(), request, bytes, session.channel());
     } finally {
