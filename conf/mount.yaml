@@ -40,6 +40,9 @@
 # How long a request waits for the servers before it fails; must outlast a failover.
 #operation-deadline: 30s
 
+# Wait for the servers however long they are away, instead of failing at the operation-deadline.
+#hard: false
+
 # How long mounting waits for a server to respond.
 #wait: 30s
 

@@ -1,6 +1,7 @@
 package io.distfs.client.meta;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.distfs.client.call.Cancellation;
 import io.distfs.client.call.ServerCalls;
 import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.Deadline;
@@ -30,6 +31,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -157,6 +159,22 @@ final class LeaderFinder {
       requireSameCluster();
       throw new FsException(
           Errno.ETIMEDOUT, "no leader for longer than the operation deadline: " + lastFailure);
+    }
+  }
+
+  /** Waits where {@link #requireHope} would fail. ETIMEDOUT if cancelled; EIO once closed. */
+  void awaitEndOfOutage(BooleanSupplier isClosed) {
+    if (!isOutage()) {
+      return;
+    }
+    CallTrace.expect(WaitReason.LEADER);
+    while (leader == null) {
+      if (isClosed.getAsBoolean()) {
+        throw new FsException(Errno.EIO, "the client is closed");
+      }
+      Waiting.until(search().paused);
+      requireSameCluster();
+      Cancellation.check();
     }
   }
 

@@ -62,6 +62,15 @@ public final class MetadataClient implements AutoCloseable {
   /** Longer than servers keep a session that they do not hear of. */
   private static final Duration SESSION_END_MAX = Duration.ofSeconds(35);
 
+  /** Internal: the deadline of a hard mount, whose calls wait out any outage. */
+  public static final Duration NO_DEADLINE = Duration.ofDays(3650);
+
+  /** After this long without a leader, new calls of a hard mount wait before they begin. */
+  private static final Duration HARD_OUTAGE = Duration.ofSeconds(8);
+
+  /** Mounting has an end, also without a deadline. */
+  private static final Duration HARD_CONNECT_LIMIT = Duration.ofSeconds(30);
+
   private static final int TICK_MILLIS = 50;
 
   private final Questions questions;
@@ -118,7 +127,7 @@ public final class MetadataClient implements AutoCloseable {
     this.clock = clock;
     this.deadline = settings.deadline();
     this.uplink = calls.uplink();
-    this.outage = new Outage(clock, deadline);
+    this.outage = new Outage(clock, isHard() ? HARD_OUTAGE : deadline);
     this.leaders = new LeaderFinder(calls, settings.servers(), outage);
     this.questions = new Questions(asked, leaders, clock, deadline);
     this.negotiation = new QueryNegotiation(questions::ask);
@@ -178,7 +187,8 @@ public final class MetadataClient implements AutoCloseable {
   private void connect(Duration silenceMax, Duration busyMax, Consumer<String> onWait) {
     Deadline busy = Deadline.in(clock, busyMax);
     Deadline silence = Deadline.in(clock, silenceMax);
-    Deadline end = silenceMax.compareTo(deadline) > 0 ? silence : Deadline.in(clock, deadline);
+    Duration limit = isHard() ? HARD_CONNECT_LIMIT : deadline;
+    Deadline end = silenceMax.compareTo(limit) > 0 ? silence : Deadline.in(clock, limit);
     HostPort leader = leaderSoon(silence, onWait);
     if (leader == null) {
       leader = leaders.await(silence, busy, end);
@@ -261,7 +271,7 @@ public final class MetadataClient implements AutoCloseable {
     if (alive != null) {
       return alive;
     }
-    leaders.requireHope();
+    requireServers();
     return keeper.session();
   }
 
@@ -310,12 +320,23 @@ public final class MetadataClient implements AutoCloseable {
    * or a moment, once others have waited for so long without any.
    */
   public Duration patience() {
-    return leaders.isHopeful() ? deadline : OUTAGE_PATIENCE;
+    return isHard() || leaders.isHopeful() ? deadline : OUTAGE_PATIENCE;
   }
 
-  /** ETIMEDOUT where others have waited for a whole deadline, and still no server leads. */
+  /**
+   * ETIMEDOUT where others have waited for a whole deadline, and still no server leads. A hard
+   * mount waits here instead, where a call can still be cancelled.
+   */
   public void requireServers() {
-    leaders.requireHope();
+    if (isHard()) {
+      leaders.awaitEndOfOutage(() -> closing);
+    } else {
+      leaders.requireHope();
+    }
+  }
+
+  private boolean isHard() {
+    return deadline.equals(NO_DEADLINE);
   }
 
   /** The answer to a question that is answered with bytes, as {@link #query}. */
@@ -330,7 +351,7 @@ public final class MetadataClient implements AutoCloseable {
 
   /** The answer to a question; in an outage at once an error. Errnos of the server are thrown. */
   public Answer query(Query query) {
-    leaders.requireHope();
+    requireServers();
     long began = clock.nanos();
     try {
       return queryPatiently(query);
@@ -419,7 +440,7 @@ public final class MetadataClient implements AutoCloseable {
    * where it had locks: others may have them now, and the change may have relied on one.
    */
   private Result inSession(Function<MetaSession, CompletableFuture<Outcome>> submit, String what) {
-    leaders.requireHope();
+    requireServers();
     long began = clock.nanos();
     try {
       return inSession(submit, what, Deadline.in(clock, deadline));

@@ -2,6 +2,7 @@ package io.distfs.client.vfs;
 
 import io.distfs.client.access.AccessTimePolicy;
 import io.distfs.client.machine.Machine;
+import io.distfs.client.meta.MetadataClient;
 import io.distfs.shared.Supported;
 import io.distfs.shared.cluster.HostPort;
 import java.nio.file.Path;
@@ -48,6 +49,9 @@ public record ClientSettings(
     List<Path> rescueDirectories) {
   /** 30 s. */
   public static final Duration OPERATION_DEADLINE_DEFAULT = Duration.ofSeconds(30);
+
+  /** As the operation deadline, has calls wait out any outage. */
+  public static final Duration NO_DEADLINE = MetadataClient.NO_DEADLINE;
 
   /** 1 s. */
   public static final Duration CACHE_TIMEOUT_DEFAULT = Duration.ofSeconds(1);

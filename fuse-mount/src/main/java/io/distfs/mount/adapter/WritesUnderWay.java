@@ -2,7 +2,6 @@ package io.distfs.mount.adapter;
 
 import io.distfs.client.call.Waiting;
 import io.distfs.shared.id.InodeId;
-import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,8 +14,6 @@ import java.util.concurrent.ConcurrentHashMap;
  * read waits for the writes it overlaps. Thread-safe.
  */
 final class WritesUnderWay {
-  /** Longer than a write waits for memory, and for its turn. */
-  private static final Duration WRITE_MAX = Duration.ofSeconds(90);
 
   private final Set<Write> writes = ConcurrentHashMap.newKeySet();
 
@@ -51,11 +48,13 @@ final class WritesUnderWay {
     return write;
   }
 
-  /** Returns when none of the writes that have begun overlaps the range; ETIMEDOUT. */
+  /**
+   * Returns when none of the writes that have begun overlaps the range; each has its own deadline.
+   */
   public void await(InodeId inode, long offset, long length) {
     for (Write write : writes) {
       if (write.overlaps(inode, offset, offset + length)) {
-        Void _ = Waiting.on(write.over, WRITE_MAX, "a write to inode " + inode);
+        Waiting.until(write.over);
       }
     }
   }

@@ -367,7 +367,9 @@ public final class MountAssembly {
     return new ClientSettings(
             servers,
             Machine.hostName() + ":" + point,
-            config.get(MountKeys.OPERATION_DEADLINE),
+            config.get(MountKeys.HARD)
+                ? ClientSettings.NO_DEADLINE
+                : config.get(MountKeys.OPERATION_DEADLINE),
             MountKeys.timeout(config, MountKeys.CACHE_TIMEOUT),
             config.get(MountKeys.BLOCK_CACHE),
             config.get(MountKeys.WRITE_BUFFER),

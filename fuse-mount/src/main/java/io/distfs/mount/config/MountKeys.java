@@ -141,6 +141,15 @@ public final class MountKeys {
           "How long a request waits for the servers before it fails; must outlast a"
               + " failover.");
 
+  /** As the option of NFS. */
+  public static final ConfigKey<Boolean> HARD =
+      ConfigKey.of(
+          "hard",
+          ConfigType.FLAG,
+          "false",
+          "Wait for the servers however long they are away, instead of failing at the"
+              + " operation-deadline.");
+
   /** Servers that are still starting. */
   public static final ConfigKey<Duration> WAIT =
       ConfigKey.of(
@@ -266,6 +275,7 @@ public final class MountKeys {
           UNSHARED,
           OWN_ROOT,
           OPERATION_DEADLINE,
+          HARD,
           WAIT,
           MemorySetting.KEY,
           BLOCK_CACHE,

@@ -157,6 +157,8 @@ public record MountOptions(
           || option.equals("no_" + ALLOW_OTHER)
           || option.equals("no_" + DEFAULT_PERMISSIONS)) {
         switches.add(option);
+      } else if (option.equals("soft")) {
+        settings.put("hard", "false");
       } else if (keys.contains(name) && option.contains("=")) {
         settings.put(name, option.substring(name.length() + 1));
       } else if (keys.contains(option)) {
@@ -168,7 +170,7 @@ public record MountOptions(
                 + option
                 + "'; known are those of mount(8), allow_other, no_allow_other, allow_root,"
                 + " default_permissions, no_default_permissions, auto_unmount, direct_io, nonempty,"
-                + " blkdev, and the keys of mount.yaml as key=value");
+                + " blkdev, hard, soft, and the keys of mount.yaml as key=value");
       }
     }
 

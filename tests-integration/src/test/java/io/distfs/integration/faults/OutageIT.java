@@ -44,12 +44,44 @@ final class OutageIT {
       assertThat(output.text())
           .containsAnyOf("Input/output error", "Connection timed out", "Host is down");
       cluster.startAll();
+      cluster.awaitLeader();
       Shell.bash(
           """
-          for i in $(seq 100); do mkdir '%1$s/after' 2>/dev/null && break; sleep 0.2; done
-          test -d '%1$s/after' && cat '%1$s/f'
+          for i in $(seq 100); do mkdir '%1$s/after' && break; sleep 0.2; done
+          stat '%1$s/after' && cat '%1$s/f'
           """
               .formatted(mount.point()));
+    }
+  }
+
+  @Test
+  void aHardMountWaitsBeyondTheDeadlineAndDropsTheCallsOfKilledPrograms() throws Exception {
+    String script =
+        """
+        m=$0; exec 3>>$m/kept 4>>$m/dropped; sync $m
+        echo ready; read
+        start() { for call; do sh -ec "$call" >/dev/null & callers+=($!); done; }
+        start "mkdir $m/made; sync $m/made" "df $m" 'flock 3'
+        sleep 12
+        start "ls $m" 'echo text >&3'
+        timeout --foreground -s KILL 1 sh -c 'echo late >&4' || echo "killed $?"
+        for caller in "${callers[@]}"; do wait $caller; done
+        sync $m; echo "kept $(<$m/kept), dropped $(<$m/dropped)."
+        """;
+    try (TestCluster cluster = TestCluster.start(folder, 1);
+        TestMount mount = TestMount.of(cluster, folder, "-o", "hard,operation-deadline=10s")) {
+      Process shell =
+          new ProcessBuilder("bash", "-ec", script, mount.point().toString())
+              .redirectError(ProcessBuilder.Redirect.INHERIT)
+              .start();
+      assertThat(shell.inputReader().readLine()).isEqualTo("ready");
+      cluster.killAll();
+      shell.outputWriter().append('\n').close();
+      await().atMost(Duration.ofMinutes(2)).until(shell.inputReader()::ready);
+      assertThat(shell.inputReader().readLine()).isEqualTo("killed 137");
+      cluster.startAll();
+      assertThat(shell.inputReader().readLine()).isEqualTo("kept text, dropped .");
+      assertThat(shell.waitFor()).isZero();
     }
   }
 
@@ -147,6 +179,7 @@ final class OutageIT {
                   Files.readString(said)
                       .contains("waiting up to 120 s for servers at " + cluster.addresses()));
       cluster.startAll();
+      cluster.awaitLeader();
       assertThat(mounting.waitFor(BOUND.toSeconds(), TimeUnit.SECONDS)).isTrue();
       assertThat(mounting.exitValue()).isZero();
       Shell.bash("echo here > '%1$s/f' && umount '%1$s'".formatted(point));
