@@ -64,6 +64,11 @@ final class LeaseSamples {
             LeaseCodec::encodeKeepAlive,
             LeaseCodec::decodeKeepAlive),
         new Sample<>(
+            "lease/keep-alive-with-late-delivery",
+            new LeasedKeepAlive(SESSION, GENERATION, 77, false, KeepAlive.NO_POSITION, true),
+            LeaseCodec::encodeKeepAlive,
+            LeaseCodec::decodeKeepAlive),
+        new Sample<>(
             "lease/keep-alive-reply-with-orphans",
             new LeasedKeepAlive.Reply(
                 new KeepAlive.Reply(
