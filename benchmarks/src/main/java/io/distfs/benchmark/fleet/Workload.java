@@ -15,15 +15,15 @@ final class Workload {
   private static final int SAMPLES = 100;
   private static final int SHARDS = 4;
   private static final int SHARD_BYTES = 2 << 20;
-  private static final int BUILD_STEPS = 6;
-  private static final int OBJECTS_PER_STEP = 3;
+  private static final int BUILD_STEPS = 2;
+  private static final int OBJECTS_PER_STEP = 8;
   private static final int OBJECTS = BUILD_STEPS * OBJECTS_PER_STEP;
 
   /**
    * Batches close by age, so their number depends on a client's pace. Without this pause, that pace
    * would be its share of the one machine that runs all clients.
    */
-  private static final Duration COMPILE_TIME = Duration.ofSeconds(2);
+  private static final Duration COMPILE_TIME = Duration.ofSeconds(15);
 
   private static final int SMALL_BYTES = 2048;
   private static final int CHECKPOINTS = 2;
