@@ -132,8 +132,8 @@ public final class LateDeliveries {
 
   private void daemonReplaced(SessionId session) {
     try (MetaStore.Snapshot rows = state.snapshot()) {
-      if (!LateDeliveryTable.isEnabled(
-          rows, session)) { // otherwise the command was a late repetition
+      // Otherwise the command was a late repetition.
+      if (!LateDeliveryTable.isEnabled(rows, session)) {
         update(readers -> readers.disable(session));
       }
     }

@@ -12,11 +12,13 @@ import io.distfs.server.Polling;
 import io.distfs.server.assembly.ServerParts;
 import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.fs.Credentials;
+import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.Identity;
 import io.distfs.shared.transport.MessageKind;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,7 +51,8 @@ class ManyClientsTest {
       cluster =
           new Cluster(
               network.simulator,
-              Scenario.parse("session_seconds 20"),
+              // Write-behind needs 64 MiB of free space for each mount.
+              Scenario.parse("session_seconds 20\ncapacity_mib 32768"),
               directory,
               new Coverage(false),
               () -> ServerParts.USUAL);
@@ -142,6 +145,58 @@ class ManyClientsTest {
         });
 
     assertThat(fleet.commands).filteredOn(Mutation.Together.class::isInstance).hasSizeBetween(1, 6);
+  }
+
+  /** Unlike in fleet-bench, the clients do not compete for processors: only the leader is busy. */
+  @Test
+  void simultaneousBuildsCostEachClientTheSame(SimulatedNetwork network) {
+    Fleet fleet = new Fleet(network, 100, CrowdMember.Type.MOUNT);
+    double few = commandsPerBuild(fleet, 10);
+    double many = commandsPerBuild(fleet, 100);
+    assertThat(many).isLessThan(1.5 * few);
+  }
+
+  private static double commandsPerBuild(Fleet fleet, int clients) {
+    List<Runnable> builds = new ArrayList<>();
+    for (CrowdMember member : fleet.members.subList(0, clients)) {
+      FileName name = FileName.of(member.host.name + " of " + clients);
+      InodeId home =
+          fleet
+              .members
+              .getFirst()
+              .call(
+                  vfs ->
+                      vfs.makeNode(
+                          InodeId.ROOT, name, SimulatedKernel.DIRECTORY, 0, Credentials.ROOT))
+              .inode();
+      builds.add(() -> member.run(vfs -> build(vfs, home)));
+    }
+    pass(5);
+    fleet.reset();
+    fleet.leader().host.requestNanos = 6_000_000;
+    builds.stream()
+        .map(build -> Cluster.inThread(Scheduler.current(), "build", build))
+        .toList()
+        .forEach(CompletableFuture::join);
+    return (double) fleet.commands.size() / clients;
+  }
+
+  private static void build(Vfs vfs, InodeId home) {
+    InodeId directory =
+        vfs.makeNode(home, FileName.of("build"), SimulatedKernel.DIRECTORY, 0, Credentials.ROOT)
+            .inode();
+    for (int unit = 0; unit < 30; unit++) {
+      FileName name = FileName.of(unit + ".s");
+      Vfs.OpenFile file =
+          vfs.create(
+              directory, name, SimulatedKernel.FILE, SimulatedKernel.READ_WRITE, Credentials.ROOT);
+      int _ = vfs.write(file, 0, ByteBuffer.allocate(100));
+      vfs.flush(file);
+      vfs.release(file);
+      Cluster.sleep(Duration.ofMillis(50));
+      vfs.unlink(directory, name, Credentials.ROOT);
+    }
+    vfs.syncAll();
   }
 
   @Test

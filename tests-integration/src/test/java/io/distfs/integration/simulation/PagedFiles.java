@@ -73,7 +73,11 @@ final class PagedFiles {
         && cluster.mounts.stream()
             .map(SimulatedMount::daemon)
             .noneMatch(
-                daemon -> daemon == null || daemon.hasLostSession() || daemon.hasReportedLoss());
+                daemon ->
+                    daemon == null
+                        || daemon.hasLostSession()
+                        || daemon.hasReportedLoss()
+                        || daemon.mayBeMissedSince(0));
   }
 
   /** At the end: the servers have what the callers have seen. */
