@@ -79,12 +79,15 @@ public final class Unmounter {
     }
   }
 
-  /** With -i, because umount.fuse.distfs would wait for this very process to exit. */
+  /**
+   * With -i, because umount.fuse.distfs would wait for this very process to exit. With -c, because
+   * umount would otherwise stat the mount, which blocks in an outage.
+   */
   private List<String> command(String fusermountFlags) {
     if (root) {
       return fusermountFlags.contains("z")
-          ? List.of("umount", "-i", "-l", point.toString())
-          : List.of("umount", "-i", point.toString());
+          ? List.of("umount", "-i", "-c", "-l", point.toString())
+          : List.of("umount", "-i", "-c", point.toString());
     }
     Path tool = FUSERMOUNT.stream().filter(Files::exists).findFirst().orElse(FUSERMOUNT.getLast());
     return List.of(tool.toString(), fusermountFlags, point.toString());
