@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.client.call.Cancellation;
 import io.distfs.client.vfs.Vfs;
-import io.distfs.server.assembly.ServerParts;
 import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileLock;
@@ -36,14 +35,7 @@ class BlockedWriteTest {
   @ParameterizedTest
   @EnumSource
   void itNeverReachesTheFile(Event event, SimulatedNetwork network) {
-    Cluster cluster =
-        new Cluster(
-            network.simulator,
-            Scenario.parse("session_seconds 10"),
-            directory,
-            new Coverage(false),
-            () -> ServerParts.USUAL);
-    cluster.startServers();
+    Cluster cluster = Cluster.started(network, directory, "session_seconds 10");
     CrowdMember writer = new CrowdMember(cluster, 0, CrowdMember.Type.MOUNT);
     CrowdMember other = new CrowdMember(cluster, 1, CrowdMember.Type.MOUNT);
     InodeId file = other.create(InodeId.ROOT, "file");

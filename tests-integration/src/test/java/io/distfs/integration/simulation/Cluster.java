@@ -110,6 +110,19 @@ final class Cluster {
             network, founders, scenario.get(Knob.FSYNC_MICROS) * 1_000L, witness::apply);
   }
 
+  /** Running servers without faults, for a test. The knobs are lines of a {@link Scenario}. */
+  static Cluster started(SimulatedNetwork network, Path directory, String knobs) {
+    Cluster cluster =
+        new Cluster(
+            network.simulator,
+            Scenario.parse(knobs),
+            directory,
+            new Coverage(false),
+            () -> ServerParts.USUAL);
+    cluster.startServers();
+    return cluster;
+  }
+
   static HostPort address(int number) {
     return new HostPort("127.0.0.1", FIRST_PORT + number);
   }

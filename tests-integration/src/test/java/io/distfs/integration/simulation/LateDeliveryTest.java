@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.client.vfs.Vfs;
 import io.distfs.rules.row.LateDeliveryTable;
-import io.distfs.server.assembly.ServerParts;
 import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.id.InodeId;
@@ -35,14 +34,7 @@ class LateDeliveryTest {
     final InodeId unrelated;
 
     Absence(SimulatedNetwork network, CrowdMember.Type ofWriter, CrowdMember.Type ofReader) {
-      cluster =
-          new Cluster(
-              network.simulator,
-              Scenario.parse("session_seconds 20"),
-              directory,
-              new Coverage(false),
-              () -> ServerParts.USUAL);
-      cluster.startServers();
+      cluster = Cluster.started(network, directory, "session_seconds 20");
       writer = new CrowdMember(cluster, 0, ofWriter);
       reader = new CrowdMember(cluster, 1, ofReader);
       bystander = new CrowdMember(cluster, 2, CrowdMember.Type.MOUNT);

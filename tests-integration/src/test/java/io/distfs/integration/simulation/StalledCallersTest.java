@@ -7,7 +7,6 @@ import static io.distfs.integration.simulation.SimulatedKernel.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.client.vfs.Vfs;
-import io.distfs.server.assembly.ServerParts;
 import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.runtime.Scheduler;
@@ -69,14 +68,7 @@ class StalledCallersTest {
   }
 
   private void withLog(SimulatedNetwork network, Consumer<Log> test) {
-    Cluster cluster =
-        new Cluster(
-            network.simulator,
-            Scenario.parse("session_seconds 20"),
-            directory,
-            new Coverage(false),
-            () -> ServerParts.USUAL);
-    cluster.startServers();
+    Cluster cluster = Cluster.started(network, directory, "session_seconds 20");
     CrowdMember other = new CrowdMember(cluster, 0, CrowdMember.Type.MOUNT);
     InodeId id = other.create(InodeId.ROOT, "log");
     new CrowdMember(cluster, 1, CrowdMember.Type.WITHOUT_LEASES)
