@@ -8,6 +8,7 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotCopier;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
+import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotWriter;
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.error.Reasons;
@@ -39,12 +40,41 @@ final class CheckedSnapshotStorage extends LocalSnapshotStorage {
   private static final long RETRY_MILLIS = 1000;
 
   private final Path folder;
+  private final RaftOptions options;
   private final SnapshotDownload download;
 
   CheckedSnapshotStorage(Path folder, RaftOptions options, ReplicatedState state) {
     super(folder.toString(), DRAFT_BESIDE, options);
     download = new SnapshotDownload(folder.resolve(DRAFT), state::verifySnapshot);
     this.folder = folder;
+    this.options = options;
+  }
+
+  /** {@inheritDoc} Its listing gets a checksum. */
+  @Override
+  public @Nullable SnapshotWriter create(boolean fromEmpty) {
+    SnapshotWriter plain = super.create(fromEmpty);
+    if (plain == null) {
+      return null;
+    }
+    Path draft = Path.of(plain.getPath());
+    LocalSnapshotWriter writer =
+        new LocalSnapshotWriter(plain.getPath(), this, options) {
+          @Override
+          public boolean sync() throws IOException {
+            if (!super.sync()) {
+              return false;
+            }
+            try {
+              MessageFile.write(
+                  draft.resolve(SnapshotListing.FILE), SnapshotListing.read(draft).message());
+              return true;
+            } catch (FsException e) {
+              throw new IOException(e.detail(), e);
+            }
+          }
+        };
+    return writer.init(null) ? writer : null;
   }
 
   /**

@@ -50,17 +50,17 @@ final class EngineOptions extends NodeOptions {
   private final RpcClient transport;
   private final Function<Endpoint, HostPort> addresses;
   private final LogDisk disk;
-  private final ReplyGate replies;
+  private final Hooks hooks;
+
+  /** What sees the messages that this node sends. */
+  record Hooks(ReplyGate replies, VoteGuard votes, LogPins pins) {}
 
   private EngineOptions(
-      RpcClient transport,
-      Function<Endpoint, HostPort> addresses,
-      LogDisk disk,
-      ReplyGate replies) {
+      RpcClient transport, Function<Endpoint, HostPort> addresses, LogDisk disk, Hooks hooks) {
     this.transport = transport;
     this.addresses = addresses;
     this.disk = disk;
-    this.replies = replies;
+    this.hooks = hooks;
   }
 
   /**
@@ -73,11 +73,11 @@ final class EngineOptions extends NodeOptions {
       RpcClient transport,
       Function<Endpoint, HostPort> addresses,
       LogDisk disk,
-      ReplyGate replies)
+      Hooks hooks)
       throws IOException {
     RaftFolder folder = new RaftFolder(settings.folder());
     folder.create();
-    EngineOptions options = new EngineOptions(transport, addresses, disk, replies);
+    EngineOptions options = new EngineOptions(transport, addresses, disk, hooks);
     options.setCatchupMargin(CATCHUP_ENTRIES_MAX);
     options.setElectionTimeoutMs((int) settings.electionTimeout().toMillis());
     // JRaft's timer drops the whole log where nothing was applied since the last snapshot, and a
@@ -122,7 +122,7 @@ final class EngineOptions extends NodeOptions {
     return disk;
   }
 
-  ReplyGate replies() {
-    return replies;
+  Hooks hooks() {
+    return hooks;
   }
 }

@@ -77,6 +77,8 @@ public final class JRaftEngine implements RaftMember {
 
   private final Timer commits = new Timer();
   private final ReplyGate replies = new ReplyGate();
+  private final LogPins pins = new LogPins();
+  private final VoteGuard votes;
   private volatile @Nullable LogRetention retention;
   private volatile boolean hasPeers;
   private volatile int groupSize;
@@ -100,7 +102,8 @@ public final class JRaftEngine implements RaftMember {
             state, trigger, cause -> onFailure.accept(explained(cause)), this::followGroup);
     snapshots = new OwnSnapshots(state, adapter.snapshotFiles());
     stores = new LogStoreFactory(disk, this::logIsDamaged, snapshots);
-    requests = new RaftRequests(self.toString(), adapter, snapshots, this::asFromKnownVoter);
+    votes = new VoteGuard(settings.electionTimeout(), () -> groupSize, System::nanoTime);
+    requests = new RaftRequests(self.toString(), adapter, snapshots, votes, this::asFromKnownVoter);
     node = new NodeImpl(names.group(), names.peer(self));
   }
 
@@ -154,7 +157,13 @@ public final class JRaftEngine implements RaftMember {
     Configuration founders = names.voters(born.servers().stream().map(ServerInfo::id).toList());
     followGroup(founders);
     NodeManager.getInstance().addAddress(names.peer(self).getEndpoint());
-    EngineOptions options = EngineOptions.of(settings, transport, this::address, disk, replies);
+    EngineOptions options =
+        EngineOptions.of(
+            settings,
+            transport,
+            this::address,
+            disk,
+            new EngineOptions.Hooks(replies, votes, pins));
     if (born.server(self) != null) {
       options.setInitialConf(founders.copy());
     } // else the engine waits: whoever leads the group sends it the log, with the group in it
@@ -171,6 +180,8 @@ public final class JRaftEngine implements RaftMember {
     }
     retention = new LogRetention(node, stores.log());
     logEndAtStart = node.getLastLogIndex();
+    votes.startedWith(logEndAtStart);
+    ReplicatorReads.guard(node, stores.log().againstPurges());
     Configuration group = node.getCurrentConf();
     if (group != null && !group.isEmpty()) {
       followGroup(group);
@@ -420,15 +431,14 @@ public final class JRaftEngine implements RaftMember {
         .thenCompose(_ -> snapshotThrough(adapter.deliveredIndex(), SNAPSHOT_ATTEMPTS_MAX));
   }
 
-  private long retainedLogBytes() {
+  /** What a follower would have to copy. */
+  private long snapshotBytes() {
     long index = snapshots.index();
     if (!hasPeers || index == 0) {
       return 0;
     }
     try {
-      return LogRetention.bytesFor(
-          SnapshotListing.read(folder.snapshot(index)).bytes(),
-          folder.root().toFile().getUsableSpace());
+      return SnapshotListing.read(folder.snapshot(index)).bytes();
     } catch (FsException e) { // a damaged snapshot must not prevent its replacement
       LOG.info("keeping no extra log, since the size of the state is unknown: {}", e.detail());
       return 0;
@@ -456,7 +466,7 @@ public final class JRaftEngine implements RaftMember {
   private CompletableFuture<Void> requestSnapshot() {
     LogRetention started = retention;
     if (started != null) {
-      started.keep(retainedLogBytes());
+      started.keep(snapshotBytes(), pins.lowest(), folder.root().toFile().getUsableSpace());
     }
     CompletableFuture<Void> taken = new CompletableFuture<>();
     node.snapshot(

@@ -46,11 +46,16 @@ final class LogRetention {
         Math.min(stateBytes, (freeBytes - FREE_BYTES_MIN) / FREE_SHARE), 0, BYTES_MAX);
   }
 
-  /** Makes the next snapshot spare about so many bytes at the end of the log. May read the disk. */
-  void keep(long bytes) {
+  /**
+   * Makes the next snapshot spare the end of the log. May read the disk.
+   *
+   * @param pinned the first entry that a follower needs, which stays as far as the limits allow
+   */
+  void keep(long stateBytes, long pinned, long freeBytes) {
+    long forFollowers = Math.max(pinned - 1, log.firstWithin(bytesFor(BYTES_MAX, freeBytes)));
     long index =
         Math.max(
-            log.firstWithin(bytes),
+            Math.min(forFollowers, log.firstWithin(bytesFor(stateBytes, freeBytes))),
             Math.max(manager.getFirstLogIndex(), manager.getLastLogIndex() - ENTRIES_MAX));
     // Only an entry before the snapshot is committed for certain, and so keeps its term.
     long term = index < snapshot().getIndex() ? log.termIfReadable(index) : 0;
@@ -58,7 +63,10 @@ final class LogRetention {
     try {
       LogId newest = snapshot();
       boolean isInLog = term > 0 && index >= manager.getFirstLogIndex();
-      JRaftFields.set(manager, MARK, isInLog ? new LogId(index, term) : newest);
+      // The entry at the mark is purged too, and without a mark none is.
+      LogId earlier =
+          index == pinned && forFollowers < pinned ? new LogId(0, 0) : new LogId(index, term);
+      JRaftFields.set(manager, MARK, isInLog ? earlier : newest);
     } finally {
       managerLock.unlock();
     }

@@ -22,6 +22,9 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +43,7 @@ class LogStore implements LogStorage {
 
   private final Path folder;
   private final boolean force;
+  private final ReadWriteLock purges = new ReentrantReadWriteLock();
   private LogEntryEncoder encoder = LogEntryV2CodecFactory.getInstance().encoder();
   private LogEntryDecoder decoder = LogEntryV2CodecFactory.getInstance().decoder();
   private volatile @Nullable WriteAheadLog log;
@@ -243,7 +247,15 @@ class LogStore implements LogStorage {
 
   @Override
   public boolean truncatePrefix(long firstIndexKept) {
+    // A barrier for the reads in flight. Later ones see that JRaft has moved its first index.
+    purges.writeLock().lock();
+    purges.writeLock().unlock();
     return changed("remove the beginning of", () -> open().removeBefore(firstIndexKept));
+  }
+
+  /** No purge begins while it is held. */
+  Lock againstPurges() {
+    return purges.readLock();
   }
 
   @Override

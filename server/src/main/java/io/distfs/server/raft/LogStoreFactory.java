@@ -3,6 +3,7 @@ package io.distfs.server.raft;
 import com.alipay.sofa.jraft.core.DefaultJRaftServiceFactory;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
+import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import com.alipay.sofa.jraft.storage.SnapshotStorage;
 import io.distfs.server.wal.WriteAheadLog;
 import io.distfs.shared.error.FsException;
@@ -45,5 +46,10 @@ final class LogStoreFactory extends DefaultJRaftServiceFactory {
   @Override
   public SnapshotStorage createSnapshotStorage(NodeOptions options) {
     return snapshots.createStorage(options);
+  }
+
+  @Override
+  public RaftMetaStorage createRaftMetaStorage(String directory, RaftOptions options) {
+    return new VoteStore(Path.of(directory));
   }
 }

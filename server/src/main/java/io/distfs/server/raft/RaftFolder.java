@@ -37,7 +37,7 @@ record RaftFolder(Path root) {
   }
 
   Path vote() {
-    return meta().resolve("raft_meta");
+    return meta().resolve(VoteStore.FILE);
   }
 
   Path rebuild() {

@@ -6,6 +6,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequestHeader;
 import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.rpc.impl.core.AppendEntriesRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.GetFileRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.InstallSnapshotRequestProcessor;
@@ -60,6 +61,7 @@ final class RaftRequests implements RequestHandler, AutoCloseable {
 
   private final StateAdapter adapter;
   private final OwnSnapshots snapshots;
+  private final VoteGuard votes;
   private final UnaryOperator<RequestVoteRequest> preVotes;
   private volatile long leaderCommitted;
 
@@ -70,7 +72,9 @@ final class RaftRequests implements RequestHandler, AutoCloseable {
       String name,
       StateAdapter adapter,
       OwnSnapshots snapshots,
+      VoteGuard votes,
       UnaryOperator<RequestVoteRequest> preVotes) {
+    this.votes = votes;
     this.preVotes = preVotes;
     this.adapter = adapter;
     this.snapshots = snapshots;
@@ -111,20 +115,26 @@ final class RaftRequests implements RequestHandler, AutoCloseable {
     }
     PeerContext context = new PeerContext(responder, connection);
     try {
-      if (message instanceof AppendEntriesRequest append) {
-        leaderCommitted = append.getCommittedIndex();
-        append(context, CoveredEntries.drop(append, adapter.loaded()));
-      } else if (message instanceof GetFileRequest file) {
-        sendFile(context, file);
-      } else if (message instanceof RequestVoteRequest vote && vote.getPreVote()) {
-        pool.execute(() -> handle(processor(vote), context, preVotes.apply(vote)));
-      } else {
-        if (message instanceof InstallSnapshotRequest) {
-          responder.reportProgressWhile(
-              () -> true); // each chunk of the download has its own timeout
+      switch (message) {
+        case AppendEntriesRequest append -> {
+          leaderCommitted = append.getCommittedIndex();
+          votes.leaderCommitted(append.getCommittedIndex());
+          append(context, CoveredEntries.drop(append, adapter.loaded()));
         }
-        RpcProcessor<?> processor = processor(message);
-        pool.execute(() -> handle(processor, context, message));
+        case GetFileRequest file -> sendFile(context, file);
+        case RequestVoteRequest vote when !votes.admits(vote) ->
+            context.sendResponse(
+                RequestVoteResponse.newBuilder().setTerm(0).setGranted(false).build());
+        case RequestVoteRequest vote when vote.getPreVote() ->
+            pool.execute(() -> handle(processor(vote), context, preVotes.apply(vote)));
+        default -> {
+          if (message instanceof InstallSnapshotRequest) {
+            responder.reportProgressWhile(
+                () -> true); // each chunk of the download has its own timeout
+          }
+          RpcProcessor<?> processor = processor(message);
+          pool.execute(() -> handle(processor, context, message));
+        }
       }
     } catch (RejectedExecutionException e) {
       throw new FsException(Errno.EAGAIN, "the Raft engine is busy or closing", e);

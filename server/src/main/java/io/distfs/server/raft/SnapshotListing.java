@@ -34,7 +34,7 @@ record SnapshotListing(LocalSnapshotPbMeta message) {
     return message.getMeta().getLastIncludedTerm();
   }
 
-  /** The listing has no checksum, and JRaft takes the group's members from it. */
+  /** An older listing has no checksum, and JRaft takes the group's members from it. */
   boolean isPlausible(long index) {
     SnapshotMeta meta = message.getMeta();
     return index() == index

@@ -7,6 +7,7 @@ import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.InvokeContext;
 import com.alipay.sofa.jraft.rpc.RpcClient;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
@@ -87,7 +88,12 @@ final class TransportRpcClient implements RpcClient {
       long timeoutMillis) {
     ReplyDelivery delivery = new ReplyDelivery(callback, inPlace(endpoint, request));
     GroupThreads.sendingTo(endpoint);
-    var _ = engine().replies().pass(send(endpoint, request, timeoutMillis)).whenComplete(delivery);
+    var _ =
+        engine()
+            .hooks()
+            .replies()
+            .pass(send(endpoint, request, timeoutMillis))
+            .whenComplete(delivery);
     delivery.sent();
   }
 
@@ -134,6 +140,11 @@ final class TransportRpcClient implements RpcClient {
     }
     try {
       HostPort address = engine.address(endpoint);
+      LogPins pins = engine.hooks().pins();
+      pins.sending(endpoint, request);
+      if (request instanceof AppendEntriesRequest append) {
+        engine.hooks().votes().leaderCommitted(append.getCommittedIndex());
+      }
       return engine
           .transport()
           .call(
@@ -142,9 +153,28 @@ final class TransportRpcClient implements RpcClient {
               MessageKind.RAFT,
               RaftMessageCodec.encode(request),
               Duration.ofMillis(timeoutMillis))
-          .whenComplete((_, failure) -> peers.ended(address, failure));
+          .whenComplete(
+              (reply, failure) -> {
+                peers.ended(address, failure);
+                if (failure == null) {
+                  pins.responded(endpoint, request);
+                  requireOwnVote(request, reply);
+                } else {
+                  pins.failed(endpoint, request);
+                }
+              });
     } catch (RuntimeException | Error e) { // JRaft counts on an answer to each message
       return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  /** The pre-vote is sent anyway, because it tells the peers where this log ends. */
+  private void requireOwnVote(Object request, Reply reply) {
+    if (request instanceof RequestVoteRequest vote
+        && vote.getPreVote()
+        && !engine().hooks().votes().mayWin(vote)) {
+      reply.payload().close();
+      throw new FsException(Errno.EAGAIN, "another server may have a newer log");
     }
   }
 }

@@ -22,6 +22,7 @@ final class CutClient implements RpcClient {
   private final RpcClient inner;
   private final AtomicLong largestPayload = new AtomicLong();
   private volatile boolean cut;
+  private volatile boolean losesReplies;
   private volatile UnaryOperator<HostPort> route = UnaryOperator.identity();
   private volatile int payloadBytesMax = Integer.MAX_VALUE;
 
@@ -41,6 +42,10 @@ final class CutClient implements RpcClient {
     route = relays;
   }
 
+  void loseReplies(boolean now) {
+    losesReplies = now;
+  }
+
   void cut(boolean now) {
     cut = now;
   }
@@ -57,7 +62,7 @@ final class CutClient implements RpcClient {
         .call(route.apply(to), lane, kind, message, deadline)
         .thenCompose(
             reply -> {
-              if (cut) {
+              if (cut || losesReplies) {
                 reply.payload().close();
                 return lost(deadline);
               }

@@ -63,7 +63,7 @@ final class Group implements AutoCloseable {
 
   /** As {@link #start}: one that takes snapshots often and applies nothing before it may. */
   Member startSlow(ServerId id, int snapshotEntries, CountDownLatch goOn) {
-    RaftSettings usual = RaftSettings.of(id, map, folder.resolve("server-" + id));
+    RaftSettings usual = settings(id);
     RaftSettings settings =
         new RaftSettings(
             id,
@@ -82,6 +82,10 @@ final class Group implements AutoCloseable {
   void stop(Member member) {
     members.remove(member.id());
     member.close();
+  }
+
+  RaftSettings settings(ServerId id) {
+    return RaftSettings.of(id, map, folder.resolve("server-" + id));
   }
 
   ClusterId cluster() {

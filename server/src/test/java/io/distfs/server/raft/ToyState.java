@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,7 @@ class ToyState implements ReplicatedState {
   private static final String FILE = "words";
 
   private final CountDownLatch goOn;
+  private volatile Runnable onVerify = () -> {};
   private final Map<ServerId, HostPort> newcomers = new ConcurrentHashMap<>();
   private final List<String> words = new ArrayList<>();
   private long appliedIndex;
@@ -151,5 +153,14 @@ class ToyState implements ReplicatedState {
   /** How often a snapshot was prepared on another thread than the one that applies. */
   synchronized int prepared() {
     return prepared;
+  }
+
+  void onVerify(Runnable task) {
+    onVerify = task;
+  }
+
+  @Override
+  public void verifySnapshot(Path folder, BooleanSupplier isCancelled) {
+    onVerify.run();
   }
 }
