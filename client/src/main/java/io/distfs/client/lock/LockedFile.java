@@ -37,6 +37,12 @@ final class LockedFile {
     /** What the owner was granted and has not released since. */
     final Ranges held = new Ranges();
 
+    /** The part of {@link #held} that is exclusive. */
+    final Ranges exclusive = new Ranges();
+
+    /** Where the servers may have more than {@link #held}, after a request that timed out. */
+    final Ranges doubtful = new Ranges();
+
     /** Lock calls under way. */
     int busy;
 
@@ -70,6 +76,7 @@ final class LockedFile {
       use.recorded.add(left.open());
       if (left.isInUse()) {
         use.held.add(-1, Long.MAX_VALUE);
+        use.exclusive.add(-1, Long.MAX_VALUE);
       }
       update();
     } finally {
@@ -129,6 +136,11 @@ final class LockedFile {
       if (use != null) {
         // Shifted down by one: the exclusive end of a lock to the end of the file would overflow.
         use.held.add(lock.start() - 1, lock.end());
+        if (lock.mode() == FileLock.Mode.EXCLUSIVE) {
+          use.exclusive.add(lock.start() - 1, lock.end());
+        } else {
+          use.exclusive.remove(lock.start() - 1, lock.end());
+        }
       }
     } finally {
       mutex.unlock();
@@ -142,8 +154,74 @@ final class LockedFile {
       Use use = uses.get(owner);
       if (use != null) {
         use.held.remove(start - 1, end);
+        use.exclusive.remove(start - 1, end);
         record(owner, use);
         update();
+      }
+    } finally {
+      mutex.unlock();
+    }
+  }
+
+  /** A request has timed out. Returns whether that is the owner's only doubt. */
+  boolean doubt(FileLock request) {
+    mutex.lock();
+    try {
+      Use use = uses.get(Owner.of(request));
+      if (use == null) {
+        return false;
+      }
+      boolean isFirst = use.doubtful.isEmpty();
+      use.doubtful.add(request.start() - 1, request.end());
+      return isFirst;
+    } finally {
+      mutex.unlock();
+    }
+  }
+
+  /**
+   * A request that makes one doubtful range what the owner believes it to be.
+   *
+   * @param mark as of {@link #begun}
+   * @param mustWait whether a call of the owner is in flight, whose lock the request could undo
+   */
+  record Correction(FileLock request, long mark, boolean mustWait) {}
+
+  /** Null if the owner of that lock has no doubt left. */
+  @Nullable Correction nextCorrection(FileLock like) {
+    mutex.lock();
+    try {
+      Use use = uses.get(Owner.of(like));
+      if (use == null) {
+        return null;
+      }
+      // The servers cannot have more than an exclusive lock.
+      use.exclusive
+          .within(-1, Long.MAX_VALUE)
+          .forEach(range -> use.doubtful.remove(range.from(), range.to()));
+      if (use.doubtful.isEmpty()) {
+        return null;
+      }
+      Ranges.Range doubt = use.doubtful.within(-1, Long.MAX_VALUE).getFirst();
+      List<Ranges.Range> shared = use.held.within(doubt.from(), doubt.to());
+      Ranges.Range range = shared.isEmpty() ? doubt : shared.getFirst();
+      FileLock.Mode mode = shared.isEmpty() ? FileLock.Mode.UNLOCK : FileLock.Mode.SHARED;
+      return new Correction(
+          new FileLock(like.kind(), mode, range.from() + 1, range.to(), like.owner(), like.pid()),
+          use.begun,
+          use.busy > 0);
+    } finally {
+      mutex.unlock();
+    }
+  }
+
+  /** The servers have decided a correction. A later call may have raised the same doubt again. */
+  void corrected(Correction done) {
+    mutex.lock();
+    try {
+      Use use = uses.get(Owner.of(done.request));
+      if (use != null && done.equals(nextCorrection(done.request))) {
+        use.doubtful.remove(done.request.start() - 1, done.request.end());
       }
     } finally {
       mutex.unlock();

@@ -50,15 +50,16 @@ import org.slf4j.LoggerFactory;
 public final class Locks {
   private static final Logger LOG = LoggerFactory.getLogger(Locks.class);
 
-  private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
+  static final Duration RETRY_PAUSE = Duration.ofMillis(500);
 
   /** Changes nothing. */
-  private static final Mutation NOTHING = new Mutation.NoteReads(List.of());
+  static final Mutation NOTHING = new Mutation.NoteReads(List.of());
 
-  private static final Outcome DELEGATED_ELSEWHERE = Outcome.refused(Errno.EAGAIN);
+  static final Outcome DELEGATED_ELSEWHERE = Outcome.refused(Errno.EAGAIN);
 
   private final MetadataClient metadata;
   private final Delegations delegations;
+  private final LockCorrections corrections;
   private final Files files;
   private final Executor background;
   private final AtomicLong lastHandle = new AtomicLong();
@@ -85,6 +86,7 @@ public final class Locks {
   /** Locks of these files; the caller ticks the delegations. */
   public Locks(MetadataClient metadata, Files files, Executor background, Delegations delegations) {
     this.delegations = delegations;
+    this.corrections = new LockCorrections(metadata, delegations, background);
     this.metadata = metadata;
     this.files = files;
     this.background = background;
@@ -195,6 +197,9 @@ public final class Locks {
     try {
       acquire(file.session(), handle.inode(), lock, wait);
       file.granted(lock);
+    } catch (FsException e) {
+      corrections.failed(handle.inode(), file, lock, e);
+      throw e;
     } finally {
       file.end(Owner.of(lock));
     }
@@ -290,7 +295,12 @@ public final class Locks {
     Owner owner = Owner.of(lock);
     if (file != null && file.knows(owner)) {
       file.unlocked(owner, lock.start(), lock.end());
-      giveUp(file.session(), inode, lock);
+      try {
+        giveUp(file.session(), inode, lock);
+      } catch (FsException e) {
+        corrections.failed(inode, file, lock, e);
+        throw e;
+      }
       // A lock that came when its caller was gone, and the open closed: nobody comes after this.
       forget(inode, known -> known.forgetReleased(owner));
     }
