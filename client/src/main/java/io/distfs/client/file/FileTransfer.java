@@ -59,4 +59,14 @@ public final class FileTransfer {
   public boolean isSettled() {
     return files.relocator().isIdle() && !files.parts().ledger().hasMarks();
   }
+
+  /** See {@link Redelivery#pause}. */
+  public boolean pauseRedelivery() {
+    return files.redelivery().pause();
+  }
+
+  /** Undoes {@link #pauseRedelivery}. */
+  public void resumeRedelivery() {
+    files.redelivery().proceed();
+  }
 }

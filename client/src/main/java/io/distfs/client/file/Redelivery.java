@@ -2,6 +2,7 @@ package io.distfs.client.file;
 
 import io.distfs.client.call.Waiting;
 import io.distfs.client.content.Ranges;
+import io.distfs.client.rescue.DeliveryQueue;
 import io.distfs.client.rescue.Rescue;
 import io.distfs.client.rescue.SavedContent;
 import io.distfs.shared.error.Errno;
@@ -16,10 +17,8 @@ import io.distfs.shared.message.Mutation;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -41,6 +40,9 @@ final class Redelivery {
   /** An aligned step of this size is one command, and so one version of the content. */
   private static final int STEP_BYTES = 1 << 20;
 
+  /** Each file that still finds no space costs queries. */
+  private static final int ROUND_ENTRIES_MAX = 1024;
+
   private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final Set<Errno> TRANSIENT =
       Set.of(Errno.ENOSPC, Errno.EDQUOT, Errno.ETIMEDOUT, Errno.EAGAIN);
@@ -55,13 +57,7 @@ final class Redelivery {
   private final AtomicBoolean running = new AtomicBoolean();
   private volatile long dueNanos;
 
-  /** Confined to the running round, like {@link #deliveredTo}. */
-  private final Map<Target, Integer> stepsDone = new HashMap<>();
-
-  private final Map<SavedContent, Long> deliveredTo = new HashMap<>();
-
-  /** The bytes of one file may have been saved in several parts. */
-  private record Target(InodeId inode, SavedContent.Base base) {}
+  private volatile boolean isPaused;
 
   Redelivery(FileParts parts, OpenFiles opens, FileChanges changes, RoomGate room, Rescue rescue) {
     this.parts = parts;
@@ -83,36 +79,49 @@ final class Redelivery {
     }
   }
 
+  /** Stops after the current step, until {@link #proceed}. Returns whether none is running. */
+  boolean pause() {
+    isPaused = true;
+    return !running.get();
+  }
+
+  void proceed() {
+    isPaused = false;
+  }
+
   private void round(Consumer<Mutation> invalidate) {
     try {
       rescue.awaitSaved();
       Set<InodeId> postponed = new HashSet<>();
-      for (SavedContent saved : rescue.deliverable()) {
-        if (!postponed.contains(saved.inode()) && finish(saved, invalidate)) {
-          rescue.deliverable().remove(saved);
-          deliveredTo.remove(saved);
+      for (DeliveryQueue.Entry entry :
+          rescue.deliverable().entries().limit(ROUND_ENTRIES_MAX).toList()) {
+        InodeId inode = entry.saved().inode();
+        if (!isPaused && !postponed.contains(inode) && finish(entry, invalidate)) {
+          rescue.deliverable().remove(entry);
         } else {
-          postponed.add(saved.inode());
+          postponed.add(inode);
         }
       }
-      stepsDone.keySet().removeIf(target -> !postponed.contains(target.inode));
     } finally {
       running.set(false);
     }
   }
 
   /** Returns false if it is to be tried again. */
-  private boolean finish(SavedContent saved, Consumer<Mutation> invalidate) {
+  private boolean finish(DeliveryQueue.Entry entry, Consumer<Mutation> invalidate) {
+    SavedContent saved = entry.saved();
     try (RandomAccessFile copy = new RandomAccessFile(saved.copy().toFile(), "r")) {
       for (Ranges.Range range : saved.ranges()) {
-        long at = Math.max(range.from(), deliveredTo.getOrDefault(saved, 0L));
+        long at = Math.max(range.from(), rescue.deliverable().deliveredTo(entry));
         while (at < range.to()) {
+          if (isPaused) {
+            return false;
+          }
           byte[] bytes = new byte[(int) Math.min(range.to() - at, STEP_BYTES - at % STEP_BYTES)];
           copy.seek(at);
           copy.readFully(bytes);
-          step(saved, at, bytes, invalidate);
+          step(entry, at, bytes, invalidate);
           at += bytes.length;
-          deliveredTo.put(saved, at);
         }
       }
       parts.behind().commit(List.of(saved.inode()));
@@ -135,19 +144,17 @@ final class Redelivery {
     }
   }
 
-  private void step(SavedContent saved, long offset, byte[] bytes, Consumer<Mutation> invalidate) {
-    requireSession(saved);
-    InodeId inode = saved.inode();
-    Target target = new Target(inode, saved.base());
-    var base =
-        new SavedContent.Base(
-            saved.base().session(), saved.base().version() + stepsDone.getOrDefault(target, 0));
+  private void step(
+      DeliveryQueue.Entry entry, long offset, byte[] bytes, Consumer<Mutation> invalidate) {
+    requireSession(entry.saved());
+    InodeId inode = entry.saved().inode();
+    SavedContent.Base base = rescue.deliverable().base(entry);
     OpenInode file = opens.open(inode, true, () -> null).file();
     try {
       requireWritable(file, base, new ByteRange(offset, bytes.length));
       try {
         write(file, base, offset, bytes);
-        stepsDone.merge(target, 1, Integer::sum);
+        rescue.deliverable().advance(entry, offset + bytes.length);
       } finally { // the kernel has not seen this write
         invalidate.accept(new Mutation.WriteData(inode, List.of(), List.of(), parts.clock().now()));
       }

@@ -18,6 +18,7 @@ import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Result;
 import io.distfs.shared.transport.NotLeaderException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -67,6 +68,7 @@ public final class MetaSession {
   private final AtomicBoolean madeUnnamed = new AtomicBoolean();
   private volatile boolean leased;
   private volatile boolean inherited;
+  private volatile @Nullable UUID nonce;
   private volatile boolean resuming;
 
   /** Known with the first grant of block IDs, which the servers refuse to a read-only key. */
@@ -190,6 +192,15 @@ public final class MetaSession {
               .mutate(to, Command.system(mutation), ATTEMPT_LIMIT)
               .whenComplete((outcome, thrown) -> LOG.debug("{}: {}", mutation, outcome, thrown));
     }
+  }
+
+  /** Internal: what it was opened with. Unlike its ID, it is unique across clusters. */
+  public UUID nonce() {
+    return Objects.requireNonNull(nonce);
+  }
+
+  void openedWith(UUID given) {
+    nonce = given;
   }
 
   /** Internal: treats the session as lost, because the servers will apply nothing more of it. */

@@ -433,6 +433,7 @@ final class SessionKeeper {
   private MetaSession install(StateRecord.Session opened, long sentNanos) {
     Consumer<MetaSession> onGone = gone -> lose(gone, "the server does not know it");
     MetaSession session = new MetaSession(opened.id(), parts, onGone);
+    session.openedWith(opened.nonce());
     last = session;
     lock.lock();
     try {

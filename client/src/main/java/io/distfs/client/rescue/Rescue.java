@@ -4,19 +4,24 @@ import io.distfs.client.behind.Foreseen;
 import io.distfs.client.call.Waiting;
 import io.distfs.client.journal.StateRecord;
 import io.distfs.client.loss.LossLedger;
+import io.distfs.client.meta.MetaSession;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.error.Reasons;
 import io.distfs.shared.fs.ByteRange;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Footprint;
 import io.distfs.shared.transport.Payload;
+import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,11 +37,8 @@ public final class Rescue {
   /** Lines logged per loss; the manifest has all. */
   private static final int LINES_MAX = 1000;
 
-  /** Files that wait for delivery; further ones are only saved. */
-  private static final int DELIVERABLE_MAX = 1024;
-
   private final List<Path> directories;
-  private final Queue<SavedContent> deliverable = new LinkedBlockingQueue<>(DELIVERABLE_MAX);
+  private final DeliveryQueue deliverable = new DeliveryQueue();
   private final String mount;
   private final Executor background;
   private final LossLedger ledger;
@@ -149,23 +151,28 @@ public final class Rescue {
   private void save(Loss loss) {
     try (loss) {
       for (Path directory : directories) {
-        if (RescueDirectory.save(directory, mount, loss, this::offer)) {
+        if (RescueDirectory.save(directory, mount, loss, deliverable::offer)) {
           return;
         }
       }
     }
   }
 
-  private void offer(SavedContent content) {
-    if (deliverable.offer(content)) {
-      LOG.warn("{} will be completed when there is space, unless it changes first", content.path());
+  /** See {@link DeliveryQueue#inherit}. */
+  public void inherit(MetaSession session, Set<InodeId> lost) {
+    for (Path parent : directories) {
+      for (Path directory : RescueDirectory.listOwn(parent)) {
+        try {
+          deliverable.inherit(directory, session, lost);
+        } catch (IOException | DirectoryIteratorException | FsException e) {
+          LOG.warn("the files in {} may not be completed: {}", directory, Reasons.of(e));
+        }
+      }
     }
   }
 
-  /**
-   * Saved content that waits for delivery, oldest first. The caller removes what it has finished.
-   */
-  public Queue<SavedContent> deliverable() {
+  /** Saved content that waits for delivery. */
+  public DeliveryQueue deliverable() {
     return deliverable;
   }
 

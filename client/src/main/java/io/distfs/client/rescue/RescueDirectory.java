@@ -4,16 +4,21 @@ import io.distfs.shared.error.Reasons;
 import io.distfs.shared.file.DurableFile;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.json.JsonText;
+import io.distfs.shared.libc.Accounts;
 import io.distfs.shared.runtime.Scheduler;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,6 +38,7 @@ final class RescueDirectory {
 
   private static final Logger LOG = LoggerFactory.getLogger(RescueDirectory.class);
   private static final int MANIFEST_VERSION = 1;
+  private static final String PREFIX = "distfs-rescue-";
   private static final int NAME_CHARS_MAX = 200;
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
@@ -82,12 +88,31 @@ final class RescueDirectory {
     }
   }
 
+  /** Those of this user below a parent, in which others may be able to create directories. */
+  static List<Path> listOwn(Path parent) {
+    List<Path> own = new ArrayList<>();
+    if (!Files.isDirectory(parent)) {
+      return own;
+    }
+    try (DirectoryStream<Path> all = Files.newDirectoryStream(parent, PREFIX + "*")) {
+      for (Path directory : all) {
+        if (Files.getAttribute(directory, "unix:uid", LinkOption.NOFOLLOW_LINKS)
+            .equals(Accounts.own())) {
+          own.add(directory);
+        }
+      }
+    } catch (IOException | DirectoryIteratorException e) {
+      LOG.warn("cannot look for rescued content in {}: {}", parent, Reasons.of(e));
+    }
+    return own;
+  }
+
   private static Path create(Path parent) throws IOException {
     var ownerOnly =
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
     Files.createDirectories(parent, ownerOnly);
     return Files.createTempDirectory(
-        parent, "distfs-rescue-" + TIME.format(Scheduler.current().now()) + "-", ownerOnly);
+        parent, PREFIX + TIME.format(Scheduler.current().now()) + "-", ownerOnly);
   }
 
   private static Map<InodeId, String> saveFiles(Path directory, Loss loss) throws IOException {

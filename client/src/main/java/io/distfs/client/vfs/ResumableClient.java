@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -203,6 +204,14 @@ public final class ResumableClient {
   public void resume(Reopened state) {
     state.unclaimed.forEach(metadata.journal()::remove);
     List<StateRecord.Dirty> lost = state.left.all(StateRecord.Dirty.class);
+    MetaSession session = metadata.sessionIfAlive();
+    if (session != null) { // before the marks are cleared
+      parts
+          .files()
+          .rescue()
+          .inherit(
+              session, lost.stream().map(StateRecord.Dirty::inode).collect(Collectors.toSet()));
+    }
     lost.forEach(files::lose);
     remembered = state.left.all(StateRecord.Remembered.class);
     remembered.forEach(leases::inherit);
@@ -260,6 +269,7 @@ public final class ResumableClient {
    * @throws FsException EBUSY with what is unfinished at the deadline
    */
   public void freeze(Deadline deadline) {
+    await(deadline, "rescued data is still being delivered", files::pauseRedelivery);
     await(
         deadline,
         "the servers have not confirmed all changes",
@@ -274,15 +284,6 @@ public final class ResumableClient {
     await(deadline, "the servers do not respond", metadata.transfer()::freeze);
     remembered = leases.remembered();
     remembered.forEach(metadata.journal()::put);
-    parts
-        .files()
-        .rescue()
-        .deliverable()
-        .forEach(
-            content ->
-                LOG.warn(
-                    "a new daemon will not complete {}; its data stays in the rescue directory",
-                    content.path()));
   }
 
   private static void await(Deadline deadline, String obstacle, BooleanSupplier isDone) {
@@ -298,6 +299,7 @@ public final class ResumableClient {
   public void thaw() {
     forgetRemembered();
     metadata.transfer().thaw();
+    files.resumeRedelivery();
     leases.setPaused(false);
   }
 

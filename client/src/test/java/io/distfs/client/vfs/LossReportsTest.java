@@ -9,7 +9,6 @@ import io.distfs.client.clock.Deadline;
 import io.distfs.client.fake.FakeCluster;
 import io.distfs.client.fake.HurriedClock;
 import io.distfs.client.journal.InheritedState;
-import io.distfs.client.journal.StateJournal;
 import io.distfs.client.journal.StateRecord;
 import io.distfs.client.lease.LeasingCluster;
 import io.distfs.client.meta.MetadataClient;
@@ -29,7 +28,6 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterAll;
@@ -85,18 +83,6 @@ class LossReportsTest {
     FSYNC_DIRECTORY,
     SYNCFS,
     UNMOUNT
-  }
-
-  private record MemoryJournal(Map<StateRecord.Key, StateRecord> records) implements StateJournal {
-    @Override
-    public void put(StateRecord record) {
-      records.put(record.key(), record);
-    }
-
-    @Override
-    public void remove(StateRecord.Key key) {
-      records.remove(key);
-    }
   }
 
   private final LeasingCluster cluster = new LeasingCluster(1);

@@ -3,19 +3,28 @@ package io.distfs.client.vfs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.distfs.client.clock.ClientClock;
+import io.distfs.client.clock.Deadline;
 import io.distfs.client.fake.FakeCluster;
 import io.distfs.client.fake.HurriedClock;
+import io.distfs.client.journal.InheritedState;
+import io.distfs.client.journal.StateRecord;
 import io.distfs.client.lease.LeasingCluster;
+import io.distfs.client.meta.MetadataClient;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Query;
+import io.distfs.shared.transport.Identity;
+import io.distfs.shared.transport.NettyRpcClient;
+import io.distfs.shared.transport.ServerTrust;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -34,12 +43,26 @@ class RedeliveryTest {
   private final LeasingCluster cluster = new LeasingCluster(1);
   private final HurriedClock clock = new HurriedClock();
   private TestClient client;
+  private final NettyRpcClient rpc = new NettyRpcClient(Identity.client(), ServerTrust.own());
+  private MemoryJournal journal = new MemoryJournal(new ConcurrentHashMap<>());
+  private ResumableClient daemon;
+
+  private ClientAssembly.Assembled assemble() {
+    return ClientAssembly.assemble(
+        ClientSettings.defaults(cluster.addresses(), "test")
+            .withWriteBehind(true)
+            .withRescueDirectories(List.of(rescue)),
+        new ClientAssembly.Outside(cluster, FakeCluster.placement(), clock, cluster.addresses()),
+        journal);
+  }
 
   @BeforeEach
   void lease() {
     cluster.letsWrite = true;
     cluster.spareBytes(1L << 40);
-    client = new TestClient(cluster, List.of(rescue), clock);
+    ClientAssembly.Assembled parts = assemble();
+    daemon = new ResumableClient(parts, rpc);
+    client = new TestClient(parts.connect(MetadataClient::connect));
     client.takeLeases(_ -> {});
     clock.run(0);
     Stream.of("junk", "f", "g").map(client::create).forEach(client.vfs::release);
@@ -50,6 +73,7 @@ class RedeliveryTest {
   void close() {
     clock.run(1);
     client.close();
+    rpc.close();
   }
 
   /** Writes and closes the files, and only then lets their uploads find the cluster full. */
@@ -139,5 +163,48 @@ class RedeliveryTest {
     }
 
     TestClient.assertReadElsewhere(cluster, "f", newer);
+  }
+
+  private void replaceDaemon(StateRecord... leftByACrash) {
+    clock.run(1);
+    daemon.freeze(Deadline.in(ClientClock.system(), LONG));
+    journal = new MemoryJournal(new ConcurrentHashMap<>(journal.records()));
+    Stream.of(leftByACrash).forEach(journal::put);
+    daemon.leave();
+    ClientAssembly.Assembled parts = assemble();
+    daemon = new ResumableClient(parts, rpc).asSuccessor();
+    client = new TestClient(parts.vfs());
+    client.takeLeases(_ -> {});
+    daemon.resume(daemon.inherit(new InheritedState(1, List.copyOf(journal.records().values()))));
+  }
+
+  @Test
+  void theNextDaemonContinuesADelivery() {
+    closeAndFill(1, "f");
+    InodeId inode = client.lookup("f").inode();
+    cluster.faults =
+        message -> {
+          if (message instanceof Query.RoomFor room) {
+            cluster.spareBytes(
+                room.ranges().stream().allMatch(range -> range.offset() == 0) ? 1 << 20 : 0);
+          }
+          return FakeCluster.Fault.NONE;
+        };
+    clock.run(5);
+    await().atMost(LONG).until(() -> cluster.attributes(inode).size() > 0);
+    replaceDaemon();
+    assertThat(cluster.attributes(inode).size()).isLessThan(BYTES.length);
+    cluster.faults = _ -> FakeCluster.Fault.NONE;
+    freeSpaceAndAwait("f");
+  }
+
+  /** Another client's change could have got the version that the lost one was to have. */
+  @Test
+  void aFileThatHasLostChangesInACrashIsLeftAlone() {
+    closeAndFill(1, "f", "g");
+    InodeId inode = client.lookup("f").inode();
+    replaceDaemon(new StateRecord.Dirty(inode, true, null));
+    freeSpaceAndAwait("g");
+    assertThat(cluster.attributes(inode).size()).isZero();
   }
 }

@@ -75,6 +75,10 @@ final class TestClient implements AutoCloseable {
             settings.withWriteBehind(true), cluster, FakeCluster.placement(), clock);
   }
 
+  TestClient(Vfs vfs) {
+    this.vfs = vfs;
+  }
+
   /** One that saves what it cannot deliver. */
   TestClient(FakeCluster cluster, List<Path> rescueDirectories) {
     this(cluster, rescueDirectories, ClientClock.system());
