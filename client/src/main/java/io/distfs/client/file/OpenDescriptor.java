@@ -41,6 +41,11 @@ public final class OpenDescriptor {
     }
   }
 
+  /** Internal: see {@link OpenInode#requireMutable}. */
+  public void requireMutable() {
+    file.requireMutable();
+  }
+
   /** Internal: the size as this client last saw it, with its own writes. */
   public long lastKnownSize() {
     return file.content().size();

@@ -13,6 +13,7 @@ import io.distfs.client.loss.WriteErrors;
 import io.distfs.client.meta.MetaSession;
 import io.distfs.client.rescue.Rescue;
 import io.distfs.client.trace.CallTrace;
+import io.distfs.rules.inode.Protection;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
@@ -101,6 +102,21 @@ final class OpenInode implements WriteBehind.Gathering {
   /** Held shared by a write, alone by what must come after all writes before it. */
   ReentrantReadWriteLock order() {
     return order;
+  }
+
+  /** EPERM if the file is immutable. It asks the servers only to confirm an outdated flag. */
+  void requireMutable() {
+    Attributes current = parts.attributes().known(inode());
+    if (current == null && isImmutable(known())) {
+      current = askMap(0, 1).attributes();
+    }
+    if (isImmutable(current)) {
+      throw new FsException(Errno.EPERM, "inode " + inode() + " is immutable");
+    }
+  }
+
+  private static boolean isImmutable(@Nullable Attributes attributes) {
+    return attributes != null && !Protection.isAppendable(attributes.flags());
   }
 
   /** Attributes as they were told last, null if nothing was yet. */

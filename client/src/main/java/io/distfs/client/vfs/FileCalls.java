@@ -64,6 +64,7 @@ final class FileCalls {
     if (offset != Vfs.AT_END) {
       handle.requireChangeable();
     }
+    handle.descriptor().requireMutable();
     // A write that has waited must not land over what a later writer or lock holder has written.
     Runnable check =
         () -> {
@@ -91,6 +92,7 @@ final class FileCalls {
     if ((mode & ~Mutation.Allocate.KEEP_SIZE) != 0) {
       handle.requireChangeable();
     }
+    handle.descriptor().requireMutable();
     files.allocate(handle.descriptor(), mode, offset, length, lockCheck(handle));
   }
 
@@ -106,6 +108,7 @@ final class FileCalls {
     OpenHandle from = sound(source);
     OpenHandle to = sound(target);
     to.requireChangeable();
+    to.descriptor().requireMutable();
     Runnable check =
         () -> {
           locks.requireNotLost(from.locking());

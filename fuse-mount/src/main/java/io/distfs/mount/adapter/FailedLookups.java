@@ -9,11 +9,13 @@ import io.distfs.shared.id.InodeId;
 /**
  * What the kernel is told of a name that could not be looked up. It asks for names it knows again,
  * and takes most errors for the end of the name: it then unmounts for good what somebody has
- * mounted there or below. With ENOMEM it leaves all as it is, and the caller fails. Stateless.
+ * mounted there or below. With ENOMEM it leaves all as it is, and the caller fails. Thread-safe.
  */
 public final class FailedLookups {
   /** What a lookup fails with where nobody has judged, and the kernel may know the name. */
   public static final Errno UNJUDGED = Errno.ENOMEM;
+
+  private static final AnchoredNames ANCHORED = new AnchoredNames();
 
   private FailedLookups() {}
 
@@ -25,9 +27,11 @@ public final class FailedLookups {
     };
   }
 
-  /** What to fail with where nothing is known of a name: another errno where it may have been. */
+  /**
+   * What to fail with where nothing is known of a name: another errno where it may lead to a mount.
+   */
   public static FsException unjudged(Vfs vfs, InodeId parent, FileName name, FsException failure) {
-    return vfs.mayHaveForgotten(parent, name)
+    return vfs.mayHaveForgotten(parent, name) && ANCHORED.mayContain(name)
         ? new FsException(UNJUDGED, failure.getMessage() + "; what is mounted there stays", failure)
         : failure;
   }

@@ -4,18 +4,21 @@ import io.distfs.client.vfs.Vfs;
 import io.distfs.client.vfs.Vfs.OpenDirectory;
 import io.distfs.mount.adapter.HandleTable;
 import io.distfs.mount.adapter.ProcessIds;
+import io.distfs.rules.inode.Permission;
 import io.distfs.shared.id.InodeId;
 
 /** opendir, readdir, releasedir and fsyncdir. Offsets are the Vfs's cookies. Thread-safe. */
 final class DirectoryOperations {
   private final ProcessIds processes = new ProcessIds();
   private final Callers callers;
+  private final AclChecks acls;
   private final Vfs vfs;
   private final Replies replies;
   private final HandleTable<OpenDirectory> directories = new HandleTable<>();
 
-  DirectoryOperations(Vfs vfs, Replies replies, Callers callers) {
-    this.callers = callers;
+  DirectoryOperations(Vfs vfs, Replies replies, AclChecks acls) {
+    this.callers = acls.callers();
+    this.acls = acls;
     this.vfs = vfs;
     this.replies = replies;
   }
@@ -32,6 +35,7 @@ final class DirectoryOperations {
         request,
         "opendir",
         () -> {
+          acls.require(request, inode, Permission.READ);
           long handle = directories.add(vfs.openDirectory(new InodeId(inode)));
           FileInfoLayout.write(fileInfo, handle, false, false);
           if (!replies.opened(request, fileInfo)) {

@@ -4,6 +4,7 @@ import io.distfs.client.vfs.Vfs.OpenFile;
 import io.distfs.mount.adapter.HandleTable;
 import io.distfs.mount.adapter.IoRequest;
 import io.distfs.mount.adapter.KernelFiles;
+import io.distfs.rules.inode.Permission;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.NewMode;
@@ -21,13 +22,14 @@ final class FileOperations {
 
   private final Replies replies;
   private final Callers callers;
+  private final AclChecks acls;
   private final HandleTable<OpenFile> files;
   private final KernelFiles kernel;
 
-  FileOperations(
-      Replies replies, Callers callers, HandleTable<OpenFile> files, KernelFiles kernel) {
+  FileOperations(Replies replies, AclChecks acls, HandleTable<OpenFile> files, KernelFiles kernel) {
     this.replies = replies;
-    this.callers = callers;
+    this.callers = acls.callers();
+    this.acls = acls;
     this.files = files;
     this.kernel = kernel;
   }
@@ -49,6 +51,7 @@ final class FileOperations {
         "open",
         () -> {
           int flags = FileInfoLayout.openFlags(fileInfo);
+          acls.requireOpen(request, inode, flags);
           OpenFile file = kernel.open(new InodeId(inode), flags, callers.of(request));
           long handle = files.add(file);
           handOut(
@@ -67,6 +70,7 @@ final class FileOperations {
         "create",
         () -> {
           int flags = FileInfoLayout.openFlags(fileInfo);
+          acls.require(request, parent, Permission.WRITE);
           FileName fileName = FileName.of(Memory.stringBytes(name));
           Credentials caller =
               (mode & SETGID) != 0 ? callers.withGroups(request) : callers.of(request);

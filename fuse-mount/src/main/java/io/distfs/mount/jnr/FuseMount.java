@@ -166,14 +166,16 @@ public final class FuseMount implements FuseAdapter {
     Beliefs beliefs = kernelFiles.beliefs(new BelievedNames(settings.entryTimeout()), directories);
     Replies replies = new Replies(fuse, runtime, beliefs, vfs::inodeNumber);
     Callers callers = new Callers(fuse);
+    AclChecks acls =
+        new AclChecks(vfs, callers, settings.options().contains("default_permissions"));
     HandleTable<OpenFile> files = new HandleTable<>();
     OperationTable table = new OperationTable(runtime);
-    new InodeOperations(vfs, replies, callers, files, kernelFiles).register(table);
-    new NamespaceOperations(vfs, replies, callers, directories).register(table);
-    new FileOperations(replies, callers, files, kernelFiles).register(table);
+    new InodeOperations(vfs, replies, acls, files, kernelFiles).register(table);
+    new NamespaceOperations(vfs, replies, acls, directories).register(table);
+    new FileOperations(replies, acls, files, kernelFiles).register(table);
     new LockOperations(vfs, replies, files, locks).register(table);
-    new DirectoryOperations(vfs, replies, callers).register(table);
-    new XattrOperations(vfs, replies, callers).register(table);
+    new DirectoryOperations(vfs, replies, acls).register(table);
+    new XattrOperations(vfs, replies, acls).register(table);
     new IoctlOperations(vfs, replies, callers, kernelFiles).register(table);
     return table;
   }

@@ -6,6 +6,7 @@ import io.distfs.mount.adapter.FailedLookups;
 import io.distfs.mount.adapter.HandleTable;
 import io.distfs.mount.adapter.KernelFiles;
 import io.distfs.mount.adapter.SetattrRequest;
+import io.distfs.rules.inode.Permission;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.fs.Attributes;
@@ -19,15 +20,17 @@ final class InodeOperations {
   private final Replies replies;
   private final KernelFiles kernel;
   private final Callers callers;
+  private final AclChecks acls;
   private final HandleTable<OpenFile> files;
 
   InodeOperations(
-      Vfs vfs, Replies replies, Callers callers, HandleTable<OpenFile> files, KernelFiles kernel) {
+      Vfs vfs, Replies replies, AclChecks acls, HandleTable<OpenFile> files, KernelFiles kernel) {
     this.kernel = kernel;
     this.files = files;
     this.vfs = vfs;
     this.replies = replies;
-    this.callers = callers;
+    this.callers = acls.callers();
+    this.acls = acls;
   }
 
   void register(OperationTable table) {
@@ -40,11 +43,14 @@ final class InodeOperations {
 
   private void lookup(long request, long parent, long name) {
     replies.answering(
-        request, "lookup", () -> replies.entry(request, found(new InodeId(parent), name(name))));
+        request,
+        "lookup",
+        () -> replies.entry(request, found(request, new InodeId(parent), name(name))));
   }
 
-  private Attributes found(InodeId parent, FileName name) {
+  private Attributes found(long request, InodeId parent, FileName name) {
     try {
+      acls.require(request, parent.value(), Permission.SEARCH);
       return vfs.lookup(parent, name);
     } catch (FsException e) {
       throw FailedLookups.isJudged(e) ? e : FailedLookups.unjudged(vfs, parent, name, e);
@@ -66,6 +72,9 @@ final class InodeOperations {
           OpenFile through = // of ftruncate(2)
               fileInfo == 0 ? null : files.get(FileInfoLayout.handle(fileInfo));
           AttributeChange change = change(stat, (int) toSet);
+          if (through == null && (change.size() != null || change.mtime() != null)) {
+            acls.require(request, inode, Permission.WRITE);
+          }
           boolean judgedByGroups = change.mode() != null || change.gid() != null;
           Credentials caller = judgedByGroups ? callers.withGroups(request) : callers.of(request);
           InodeId id = new InodeId(inode);

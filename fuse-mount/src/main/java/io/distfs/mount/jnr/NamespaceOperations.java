@@ -3,6 +3,7 @@ package io.distfs.mount.jnr;
 import io.distfs.client.vfs.Vfs;
 import io.distfs.mount.adapter.DirectoryNodes;
 import io.distfs.mount.adapter.ProcessIds;
+import io.distfs.rules.inode.Permission;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Credentials;
@@ -19,13 +20,15 @@ final class NamespaceOperations {
   private final Vfs vfs;
   private final Replies replies;
   private final Callers callers;
+  private final AclChecks acls;
   private final DirectoryNodes directories;
 
-  NamespaceOperations(Vfs vfs, Replies replies, Callers callers, DirectoryNodes directories) {
+  NamespaceOperations(Vfs vfs, Replies replies, AclChecks acls, DirectoryNodes directories) {
     this.directories = directories;
     this.vfs = vfs;
     this.replies = replies;
-    this.callers = callers;
+    this.callers = acls.callers();
+    this.acls = acls;
   }
 
   void register(OperationTable table) {
@@ -51,6 +54,7 @@ final class NamespaceOperations {
   }
 
   private void make(long request, long parent, long name, int mode, long rdev) {
+    acls.require(request, parent, Permission.WRITE);
     Credentials caller = (mode & SETGID) != 0 ? callers.withGroups(request) : callers.of(request);
     NewMode masked = NewMode.of(mode);
     replies.entry(request, vfs.makeNode(new InodeId(parent), name(name), masked, rdev, caller));
@@ -60,14 +64,16 @@ final class NamespaceOperations {
     replies.answering(
         request,
         "symlink",
-        () ->
-            replies.entry(
-                request,
-                vfs.makeSymlink(
-                    new InodeId(parent),
-                    name(name),
-                    ByteString.wrap(Memory.stringBytes(target)),
-                    callers.of(request))));
+        () -> {
+          acls.require(request, parent, Permission.WRITE);
+          replies.entry(
+              request,
+              vfs.makeSymlink(
+                  new InodeId(parent),
+                  name(name),
+                  ByteString.wrap(Memory.stringBytes(target)),
+                  callers.of(request)));
+        });
   }
 
   private void unlink(long request, long parent, long name) {
@@ -75,6 +81,7 @@ final class NamespaceOperations {
         request,
         "unlink",
         () -> {
+          acls.require(request, parent, Permission.WRITE);
           vfs.unlink(
               new InodeId(parent),
               name(name),
@@ -89,6 +96,7 @@ final class NamespaceOperations {
         request,
         "rmdir",
         () -> {
+          acls.require(request, parent, Permission.WRITE);
           vfs.removeDirectory(
               new InodeId(parent),
               name(name),
@@ -106,6 +114,8 @@ final class NamespaceOperations {
         request,
         "rename",
         () -> {
+          acls.require(request, parent, Permission.WRITE);
+          acls.require(request, newParent, Permission.WRITE);
           Attributes moved = vfs.lastKnown(new InodeId(parent), name(name));
           vfs.rename(
               new InodeId(parent),
@@ -123,14 +133,13 @@ final class NamespaceOperations {
     replies.answering(
         request,
         "link",
-        () ->
-            replies.entry(
-                request,
-                vfs.link(
-                    new InodeId(inode),
-                    new InodeId(newParent),
-                    name(newName),
-                    callers.of(request))));
+        () -> {
+          acls.require(request, newParent, Permission.WRITE);
+          replies.entry(
+              request,
+              vfs.link(
+                  new InodeId(inode), new InodeId(newParent), name(newName), callers.of(request)));
+        });
   }
 
   private static FileName name(long address) {

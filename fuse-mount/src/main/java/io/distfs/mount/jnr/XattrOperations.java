@@ -2,6 +2,7 @@ package io.distfs.mount.jnr;
 
 import io.distfs.client.vfs.Vfs;
 import io.distfs.mount.adapter.XattrNames;
+import io.distfs.rules.inode.Permission;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.ByteString;
@@ -21,16 +22,19 @@ import java.util.List;
  */
 final class XattrOperations {
   private static final String SYSTEM = "system.";
+  private static final String USER = "user.";
   private static final ByteString CAPABILITY = ByteString.of("security.capability");
 
   private final Vfs vfs;
   private final Replies replies;
   private final Callers callers;
+  private final AclChecks acls;
 
-  XattrOperations(Vfs vfs, Replies replies, Callers callers) {
+  XattrOperations(Vfs vfs, Replies replies, AclChecks acls) {
     this.vfs = vfs;
     this.replies = replies;
-    this.callers = callers;
+    this.callers = acls.callers();
+    this.acls = acls;
   }
 
   void register(OperationTable table) {
@@ -53,6 +57,7 @@ final class XattrOperations {
           if (ServiceAttribute.isReserved(key)) {
             vfs.setServiceAttribute(new InodeId(inode), key, bytes, callers.withGroups(request));
           } else {
+            acls.require(request, inode, Permission.WRITE);
             vfs.setXattr(new InodeId(inode), key, bytes, (int) flags, callers.of(request));
           }
           replies.ok(request);
@@ -68,6 +73,9 @@ final class XattrOperations {
           if (key.equals(CAPABILITY)) {
             replies.error(request, Errno.ENODATA);
           } else {
+            if (startsWith(key.toByteArray(), USER)) {
+              acls.require(request, inode, Permission.READ);
+            }
             ByteString value =
                 ServiceAttribute.isReserved(key)
                     ? vfs.getServiceAttribute(new InodeId(inode), key, callers.withGroups(request))
@@ -102,6 +110,7 @@ final class XattrOperations {
         request,
         "removexattr",
         () -> {
+          acls.require(request, inode, Permission.WRITE);
           vfs.removeXattr(new InodeId(inode), supported(name), callers.of(request));
           replies.ok(request);
         });
@@ -116,6 +125,10 @@ final class XattrOperations {
   }
 
   private static boolean isSystem(byte[] name) {
-    return new String(name, StandardCharsets.ISO_8859_1).startsWith(SYSTEM);
+    return startsWith(name, SYSTEM);
+  }
+
+  private static boolean startsWith(byte[] name, String prefix) {
+    return new String(name, StandardCharsets.ISO_8859_1).startsWith(prefix);
   }
 }

@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import io.distfs.client.vfs.Vfs;
 import io.distfs.mount.adapter.AdapterKind;
 import io.distfs.mount.direct.DirectMount;
+import io.distfs.shared.fs.AccessListNames;
+import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.NewMode;
@@ -15,7 +17,10 @@ import java.io.BufferedWriter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -152,10 +157,56 @@ class DirectMountTest {
         asking.vfs.faults.silence(true);
         assertThat(Shell.run(asking.root, "LC_ALL=C ls folder 2>&1 || true"))
             .contains("Cannot allocate memory");
+        assertThat(Shell.run(asking.root, "LC_ALL=C ls unrelated 2>&1 || true"))
+            .contains(seesAllProcesses() ? "Connection timed out" : "Cannot allocate memory");
         asking.vfs.faults.silence(false);
         assertThat(Shell.run(asking.root, "ls folder")).isEqualTo("f\n");
       } finally {
         Shell.run(asking.root, "umount folder");
+      }
+    }
+  }
+
+  private static boolean seesAllProcesses() throws IOException {
+    return Files.readSymbolicLink(Path.of("/proc/self/ns/pid"))
+        .toString()
+        .equals("pid:[4026531836]");
+  }
+
+  @Test
+  void libfuse2GrantsNoMoreThanAnAcl() throws Exception {
+    try (MountedMemory old = new MountedMemory(AdapterKind.JNR, Duration.ZERO)) {
+      Shell.run(
+          old.root, "chmod 755 .; mkdir -m 770 d; echo a >f; chmod 670 f; touch d/in; chgrp 9 d f");
+      // user::rwx, user:7:rwx, group::---, mask::rwx, other::---
+      ByteString acl =
+          ByteString.wrap(
+              HexFormat.of()
+                  .parseHex(
+                      "02000000"
+                          + "01000700ffffffff"
+                          + "0200070007000000"
+                          + "04000000ffffffff"
+                          + "10000700ffffffff"
+                          + "20000000ffffffff"));
+      for (String name : List.of("d", "f")) {
+        old.vfs.setXattr(
+            old.vfs.lookup(InodeId.ROOT, FileName.of(name)).inode(),
+            AccessListNames.ACCESS,
+            acl,
+            0,
+            Credentials.ROOT);
+      }
+      String asUser = "LC_ALL=C setpriv --reuid %d --regid 9 --clear-groups sh -c '%s' 2>&1";
+      for (String command : List.of("cat f", "echo b >>f", "touch -c f", "ls d")) {
+        assertThat(Shell.run(old.root, "! " + asUser.formatted(8, command)))
+            .as(command)
+            .contains("Permission denied");
+        Shell.run(old.root, asUser.formatted(7, command));
+      }
+      for (String command : List.of("stat d/in", "mkdir d/new", "rm -f d/in")) {
+        Shell.run(old.root, "! " + asUser.formatted(8, command));
+        Shell.run(old.root, asUser.formatted(7, command));
       }
     }
   }
