@@ -98,7 +98,7 @@ final class UpkeepServices {
         new ReferenceIndexer(
             context, () -> isMetadataDiskLow.getAsBoolean() || metadata.space().isMetadataScarce());
     compactor.surveyWhile(indexer.isSpaceLow());
-    metadata.space().holdOverwritesWhile(compactor::isFreeing);
+    metadata.space().holdOverwritesWhile(compactor::makeRoom);
     scrubber =
         new Scrubber(
             new Scrubber.Parts(

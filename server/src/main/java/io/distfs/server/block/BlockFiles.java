@@ -251,7 +251,8 @@ final class BlockFiles {
   }
 
   /**
-   * Whether a file is sealed, or nearly empty on a full disk, and the others can take its blocks.
+   * Whether a file is sealed, nearly empty on a full disk, or the emptiest when half of the reserve
+   * is used up, and the others can take its blocks.
    */
   boolean isWorthEvacuating(BlockFile file, long keptBytes) {
     if (file.isSealed()) {
@@ -260,9 +261,15 @@ final class BlockFiles {
     int units = file.geometry().unitCount();
     int used = units - file.vacantUnits();
     return used > 0
-        && used <= units / NEARLY_EMPTY_PART
         && isReserveTouched()
+        && (used <= units / NEARLY_EMPTY_PART || isLastResort(file))
         && usage().freeBytes() - file.geometry().dataBytes() >= keptBytes;
+  }
+
+  private boolean isLastResort(BlockFile file) {
+    return context.directory().usableBytes() <= settings.reserveBytes() / 2
+        && files.values().stream()
+            .noneMatch(other -> !other.isSealed() && other.vacantUnits() > file.vacantUnits());
   }
 
   /** Removes a sealed file that has no block and no user. */

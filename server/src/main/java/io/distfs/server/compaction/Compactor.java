@@ -36,6 +36,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
@@ -71,6 +72,7 @@ public final class Compactor implements Task {
   private final Defragmenter defragmenter;
   private final ConcurrentMap<InodeId, Long> deadBytes = new ConcurrentHashMap<>();
   private final AtomicLong changes = new AtomicLong();
+  private final AtomicBoolean hasRefusal = new AtomicBoolean();
   private final JobQueue jobs;
   private final Set<CompactionPass> running = ConcurrentHashMap.newKeySet();
   private volatile Measurement reclaimable = new Measurement(-1, -1);
@@ -141,8 +143,11 @@ public final class Compactor implements Task {
     return new Packer(context, repacker, false);
   }
 
-  /** Whether compaction has freed space that writers do not see yet. */
-  public boolean isFreeing() {
+  /**
+   * A write finds no space. Returns whether compaction has freed some that writers do not see yet.
+   */
+  public boolean makeRoom() {
+    hasRefusal.set(true);
     return repacker.isFreeing();
   }
 
@@ -209,6 +214,9 @@ public final class Compactor implements Task {
 
   /** Task: empties the sparse blocks of files that are being overwritten. */
   public void compactBusyFiles() {
+    if (hasRefusal.getAndSet(false)) {
+      compactAsLastResort();
+    }
     long now = changes.get();
     if (now == changesSeen) {
       return;
@@ -222,11 +230,26 @@ public final class Compactor implements Task {
       boolean low = context.capacity().isLow();
       long data = attributes(inode).map(known -> known.content().allocatedBytes()).orElse(0L);
       if (file.getValue() >= data / (low ? DEAD_PART_LOW : DEAD_PART)) {
-        deadBytes.remove(inode);
+        deadBytes.put(inode, 0L); // it stays a candidate for the last resort
+
         run(
             new CompactionPass(context, repacker, false),
             pass -> pass.emptySparse(ExtentTable.Inodes.of(inode), percent(low)));
       }
+    }
+  }
+
+  /** Random overwrites can spread all dead bytes so evenly that no block counts as sparse. */
+  private void compactAsLastResort() {
+    for (InodeId inode : deadBytes.keySet()) {
+      if (!context.capacity().isLow() || repacker.isFreeing()) {
+        return;
+      }
+      deadBytes.remove(inode);
+      run(
+          new CompactionPass(context, repacker, false),
+          pass ->
+              pass.emptySparse(ExtentTable.Inodes.of(inode), SparsePlanner.LAST_RESORT_PERCENT));
     }
   }
 

@@ -29,6 +29,9 @@ final class SparsePlanner {
   /** On command and when space is low: up to nine bytes copied for one freed. */
   static final int EAGER_PERCENT = 90;
 
+  /** For an overwritten file, once writes are refused: up to 49 bytes copied for one freed. */
+  static final int LAST_RESORT_PERCENT = 98;
+
   /** Bounds of one plan, which then takes about 15 MiB of the heap. */
   static final int EXTENTS_MAX = 131_072;
 
@@ -85,14 +88,15 @@ final class SparsePlanner {
   }
 
   private void consider(BlockCensus.Usage usage) {
-    if (!isBelow(usage, Extent.BLOCK_BYTES_MAX, EAGER_PERCENT) || usage.extents() > EXTENTS_MAX) {
+    int counted = Math.max(percent, EAGER_PERCENT);
+    if (!isBelow(usage, Extent.BLOCK_BYTES_MAX, counted) || usage.extents() > EXTENTS_MAX) {
       return;
     }
     ExtentTable.Referenced row = table.referenced(usage.block());
     long gain = allocated(row.storedLength()) - allocated(row.stored(usage.bytes()));
     if (row.references() != usage.extents()
         || gain <= 0
-        || !isBelow(usage, row.length(), EAGER_PERCENT)) {
+        || !isBelow(usage, row.length(), counted)) {
       return;
     }
     reclaimableBytes += gain;

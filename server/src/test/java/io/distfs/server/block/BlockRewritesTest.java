@@ -137,4 +137,18 @@ class BlockRewritesTest {
     store.verifyOnDisk(row);
     store.verifyOnDisk(second);
   }
+
+  @Test
+  void theEmptiestFileIsGivenBackWhenMetadataRunsOutOfSpace() {
+    int third = GEOMETRY.unitCount() / 3;
+    BlockInfo first = write(store, new BlockId(12), third * 4096);
+    write(store, new BlockId(13), (GEOMETRY.unitCount() - third - 3) * 4096);
+    BlockInfo second = write(store, new BlockId(14), third * 4096);
+    store.delete(new BlockId(13));
+
+    directory.usableBytes(0);
+    store.evacuateFiles(0, () -> false);
+    assertThat(directory.numbers()).containsExactly(0);
+    List.of(row, first, second).forEach(store::verifyOnDisk);
+  }
 }
