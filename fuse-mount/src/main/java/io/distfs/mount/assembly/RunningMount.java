@@ -99,6 +99,18 @@ public final class RunningMount {
     return parts.tenure().leave(parts.flushTimeout()) || !parts.tenure().end();
   }
 
+  /** See {@link Tenure#isKeptBySystemd}. */
+  public boolean isKeptBySystemd() {
+    return parts.tenure().isKeptBySystemd();
+  }
+
+  /** Unmounts an idle mount, and has {@link #leave} pass on a busy one. */
+  public void prepareRestart() {
+    if (isThere() && !Unmounter.of(point).unmountIfIdle()) {
+      parts.tenure().expectRestart();
+    }
+  }
+
   /** See {@link DirectMount#hasNegotiatedTimeout}; libfuse 2 cannot negotiate one. */
   public boolean hasNegotiatedTimeout() {
     return parts.fuse() instanceof DirectMount direct && direct.hasNegotiatedTimeout();

@@ -20,8 +20,8 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.logging.ProgramLog;
 import io.distfs.shared.runtime.Futures;
-import io.distfs.shared.signal.Hangup;
 import io.distfs.shared.signal.Reload;
+import io.distfs.shared.signal.Signal;
 import io.distfs.shared.systemd.ServiceManager;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -91,7 +91,7 @@ final class MountRun {
     level(settings.config());
     OomScore.lower();
     CompletableFuture<RunningMount> starting = new CompletableFuture<>();
-    Hangup.answer(
+    Signal.HUP.answer(
         new Reload(settings.config(), reader, MountKeys.LIVE, config -> reload(config, starting)));
     if (settings.accessLog() != null) {
       openAccessLog(settings.accessLog());
@@ -112,6 +112,9 @@ final class MountRun {
       ProcessSession.detach();
     }
     mount.acceptSuccessors(MountRun::exitWithoutUnmount);
+    if (mount.isKeptBySystemd()) {
+      Signal.INT.answer(() -> restart(mount)); // RestartKillSignal= of the unit
+    }
     RequestPriority.takeForSession(); // only now: a start has no claim to it
     RequestPriority.takeFromCompiler();
     manager.ready("mounted on " + settings.mountPoint());
@@ -125,6 +128,23 @@ final class MountRun {
     }
     manager.stopping();
     return exitCode(mount, unsaved);
+  }
+
+  /** A successor runs with this daemon's settings, so a changed configuration needs a new mount. */
+  private void restart(RunningMount mount) {
+    try {
+      List<String> changed = settings.config().changed(reader.get());
+      if (changed.isEmpty()) {
+        mount.prepareRestart();
+      } else {
+        LOG.info("unmounting for the restart, because these settings have changed: {}", changed);
+      }
+    } catch (FsException e) {
+      LOG.error("the configuration is unusable; a busy mount keeps its settings: {}", e.detail());
+      mount.prepareRestart();
+    } finally {
+      System.exit(ExitCodes.OK);
+    }
   }
 
   private void openAccessLog(Path file) {

@@ -53,15 +53,20 @@ public final class Unmounter {
    * @return whether it is really unmounted
    */
   public boolean unmount() {
-    String device = device();
-    // A tool that timed out may have unmounted; a second one would remove the mount underneath.
-    if (run(TOOL_SECONDS_MAX, command("-u")) || !Objects.equals(device, device())) {
+    if (unmountIfIdle()) {
       return true;
     }
     LOG.warn("{} is in use; detaching it lazily", point);
     run(SYNC_SECONDS_MAX, List.of("sync", "-f", point.toString()));
     detach();
     return false;
+  }
+
+  /** Returns whether it is unmounted; a mount that is in use stays. */
+  public boolean unmountIfIdle() {
+    String device = device();
+    // A tool that timed out may have unmounted; a second one would remove the mount underneath.
+    return run(TOOL_SECONDS_MAX, command("-u")) || !Objects.equals(device, device());
   }
 
   /** Takes a mount out of sight, whoever uses it. */

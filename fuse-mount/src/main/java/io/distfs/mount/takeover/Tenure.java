@@ -36,6 +36,7 @@ public final class Tenure {
   private Phase phase = Phase.SERVING;
 
   private volatile boolean isSignalled;
+  private volatile boolean isRestarting;
 
   private enum Phase {
     SERVING,
@@ -110,14 +111,25 @@ public final class Tenure {
     }
   }
 
+  /** Whether systemd holds the descriptors, and passes them on after a restart of the service. */
+  public boolean isKeptBySystemd() {
+    return store instanceof SystemdStore;
+  }
+
+  /** Has {@link #leave} leave the mount to systemd. */
+  public void expectRestart() {
+    isRestarting = true;
+  }
+
   /** On SIGTERM: returns whether the mount goes on without this process, which is then to exit. */
   public boolean leave(Duration limit) {
-    isSignalled = !supervision.leavesOnSignal();
+    boolean leaves = isRestarting || supervision.leavesOnSignal();
+    isSignalled = !leaves;
     lock.lock();
     try {
       if (phase == Phase.SERVING
           && mount != null
-          && supervision.leavesOnSignal()
+          && leaves
           && mount.descriptors().isConnected()
           && leaveToKeeper(mount, Deadline.in(ClientClock.system(), limit))) {
         phase = Phase.LEFT;

@@ -14,8 +14,8 @@ import io.distfs.shared.http.WebServer;
 import io.distfs.shared.logging.LogFile;
 import io.distfs.shared.logging.ProgramLog;
 import io.distfs.shared.metrics.Metrics;
-import io.distfs.shared.signal.Hangup;
 import io.distfs.shared.signal.Reload;
+import io.distfs.shared.signal.Signal;
 import io.distfs.shared.sizing.DiskKind;
 import io.distfs.shared.sizing.Hardware;
 import io.distfs.shared.sizing.MemorySetting;
@@ -87,7 +87,7 @@ final class ServerCommand implements Callable<Integer> {
     log(settings);
     AtomicReference<@Nullable WebServer> web = new AtomicReference<>();
     AtomicReference<LiveSettings> live = new AtomicReference<>(ServerKeys.live(settings));
-    Hangup.answer(
+    Signal.HUP.answer(
         new Reload(
             settings,
             () -> ServerKeys.load(file),

@@ -80,6 +80,7 @@ class BootedPackageIT {
     assertThat(system.run(server)).isNotEqualTo(serverBefore);
     assertThat(system.run(mount)).isNotEqualTo(mountBefore);
     system.run(underOpenFiles("systemctl reload distfs-mount@mnt-distfs"));
+    system.run(underOpenFiles("systemctl restart distfs-mount@mnt-distfs"));
     system.run(underOpenFiles("kill -KILL $(" + mount + ")"));
     system.run(
         underOpenFiles(

@@ -61,6 +61,23 @@ class NotifyIT {
     }
   }
 
+  @Test
+  void aRestartKeepsABusyMountUnlessItsConfigurationHasChanged() throws Exception {
+    Path point = Files.createDirectory(folder.resolve("mnt"));
+    try (TestCluster cluster = TestCluster.start(folder, 1)) {
+      Path config =
+          Files.writeString(folder.resolve("mount.yaml"), "servers: " + cluster.addresses() + "\n");
+      Shell.bash(
+          "python3 '%s' '%s' '%3$s' '%4$s' '%5$s' --foreground --take-over --config '%3$s' '%4$s'"
+              .formatted(
+                  Checkout.file("tests-integration/src/test/resources/tools/service_restart.py"),
+                  folder.resolve("notify.sock"),
+                  config,
+                  point,
+                  Checkout.bin("distfs-mount")));
+    }
+  }
+
   private Process startAndAwaitReady(String... command) throws Exception {
     Path socket = folder.resolve("notify.sock");
     Path heard = folder.resolve("heard");

@@ -12,13 +12,19 @@ import java.lang.invoke.MethodHandleProxies;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 
-/** SIGHUP, which would end the JVM. Stateless. */
-public final class Hangup {
-  private static final int SIGHUP = 1;
+/** A signal that would end the JVM. */
+public enum Signal {
+  HUP(1),
+  INT(2);
+
   private static final MethodHandle SIGNAL =
       LibC.function("signal", FunctionDescriptor.of(ADDRESS, JAVA_INT, ADDRESS));
 
-  private Hangup() {}
+  private final int number;
+
+  Signal(int number) {
+    this.number = number;
+  }
 
   /**
    * From now on the signal does this, on a thread of its own, and nothing else. Under nohup(1),
@@ -27,9 +33,9 @@ public final class Hangup {
    * <p>The JDK's class for signals is named in texts only: it is supported, and javac warns of it
    * all the same, in a way that nothing silences.
    */
-  public static void answer(Runnable work) {
+  public void answer(Runnable work) {
     try (Arena arena = Arena.ofConfined()) {
-      var _ = (MemorySegment) SIGNAL.invokeExact(LibC.state(arena), SIGHUP, MemorySegment.NULL);
+      var _ = (MemorySegment) SIGNAL.invokeExact(LibC.state(arena), number, MemorySegment.NULL);
       Class<?> signal = Class.forName("sun.misc.Signal");
       Class<?> handler = Class.forName("sun.misc.SignalHandler");
       MethodHandle run =
@@ -40,8 +46,8 @@ public final class Hangup {
               0,
               signal);
       Object answer = MethodHandleProxies.asInterfaceInstance(handler, run);
-      Object hangup = signal.getConstructor(String.class).newInstance("HUP");
-      var _ = signal.getMethod("handle", signal, handler).invoke(null, hangup, answer);
+      Object which = signal.getConstructor(String.class).newInstance(name());
+      var _ = signal.getMethod("handle", signal, handler).invoke(null, which, answer);
     } catch (Throwable e) { // what MethodHandle.invokeExact declares
       throw LibC.unexpected(e);
     }
