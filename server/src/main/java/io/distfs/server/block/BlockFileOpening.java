@@ -128,8 +128,8 @@ final class BlockFileOpening {
     context.counters().ioErrors.increment();
     LOG.error(
         "{}: unreadable block file skipped; other replicas serve its blocks. Check"
-            + " the disk. If the file is permanently lost, remove it and its line in"
-            + " blocks.txt",
+            + " the disk. If the file is permanently lost, stop the server, remove it, and"
+            + " run 'distfs-server forget-missing' on its directory",
         name,
         cause);
     return null;

@@ -53,7 +53,8 @@ import picocli.CommandLine.Option;
       FormatCommand.class,
       RecoverCommand.class,
       BackupCommand.class,
-      RestoreCommand.class
+      RestoreCommand.class,
+      ForgetMissingCommand.class
     })
 final class ServerCommand implements Callable<Integer> {
   @Option(

@@ -8,6 +8,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
@@ -20,7 +22,7 @@ public final class FileRecord {
   private static final String EXPLANATION =
       """
       # The block files of this server. It does not start when one of them is missing. Where one is
-      # lost for good, remove its line: the server goes on without it, from the replicas on others.
+      # lost for good, run 'distfs-server forget-missing': the server goes on from the replicas on others.
       """;
 
   private final Path record;
@@ -70,7 +72,7 @@ public final class FileRecord {
       throw new FsException(
           Errno.ENOENT,
           ("%s: %d of %d block files are missing, %s first: is their disk mounted? If"
-                  + " they are permanently lost, remove their lines from %s")
+                  + " they are permanently lost, run 'distfs-server forget-missing %1$s', which takes them off %s")
               .formatted(
                   directory, missing.size(), numbers.size(), name(missing.getFirst()), record));
     }
@@ -82,6 +84,18 @@ public final class FileRecord {
     if (more.addAll(files)) {
       replace(more);
     }
+  }
+
+  /** Takes all other files off, durably, and returns their names. */
+  List<String> retain(Collection<Integer> present) throws IOException {
+    Set<Integer> kept = new TreeSet<>(numbers);
+    kept.retainAll(new HashSet<>(present));
+    List<String> dropped =
+        numbers.stream().filter(number -> !kept.contains(number)).map(FileRecord::name).toList();
+    if (!dropped.isEmpty()) {
+      replace(kept);
+    }
+    return dropped;
   }
 
   /** Takes a file off, durably. */

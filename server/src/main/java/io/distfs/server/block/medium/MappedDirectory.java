@@ -117,6 +117,28 @@ public final class MappedDirectory implements BlockFileDirectory {
     }
   }
 
+  /**
+   * Takes the missing files off the record of a directory that is not in use, and returns their
+   * names.
+   *
+   * @param mayBeAll whether the directory may have no block file left, like the mount point of an
+   *     unmounted disk
+   */
+  public static List<String> forgetMissing(Path directory, Path record, boolean mayBeAll) {
+    try (MappedDirectory taken = locked(directory, read(record))) {
+      List<Integer> present = taken.numbers();
+      if (present.isEmpty() && !taken.record.isEmpty() && !mayBeAll) {
+        throw new FsException(
+            Errno.ENOENT,
+            directory
+                + " has no block file at all: mount its disk, or add --all if they are all lost");
+      }
+      return taken.record.retain(present);
+    } catch (IOException e) {
+      throw failure(record, "cannot be written", e);
+    }
+  }
+
   /** Opens sparse files as they are, at the risk of SIGBUS on a full disk. For benchmarks only. */
   public MappedDirectory leavingHoles() {
     fillsHoles = false;
