@@ -8,6 +8,7 @@
       <pattern>distfs: %msg%n</pattern>
     </encoder>
   </appender>
+  <logger name="io.distfs.shared.transport.ServerTrust" level="WARN"/>
   <root level="ERROR">
     <appender-ref ref="STDERR"/>
   </root>

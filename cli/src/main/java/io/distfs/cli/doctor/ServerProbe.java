@@ -2,6 +2,7 @@ package io.distfs.cli.doctor;
 
 import io.distfs.client.machine.KnownServers;
 import io.distfs.client.machine.Machine;
+import io.distfs.client.vfs.ClientSettings;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -43,7 +44,11 @@ final class ServerProbe implements AutoCloseable {
   record Result(ClusterState state, @Nullable Long skewMillis) {}
 
   ServerProbe(Path key) {
-    rpc = new NettyRpcClient(Identity.tool(), ServerTrust.everybody(), () -> tls(key));
+    rpc =
+        new NettyRpcClient(
+            Identity.tool(),
+            ServerTrust.warningUnless(ClientSettings.SERVER_USER_DEFAULT),
+            () -> tls(key));
   }
 
   private ClientTls tls(Path key) {

@@ -99,7 +99,11 @@ public final class AdminClient implements AutoCloseable {
   public AdminClient(List<HostPort> servers, Path key) {
     this.machine = new Machine(key, servers, ClientSettings.SERVER_USER_DEFAULT);
     this.servers = machine.withLearned(servers);
-    this.rpc = new NettyRpcClient(Identity.tool(), ServerTrust.everybody(), machine::tls);
+    this.rpc =
+        new NettyRpcClient(
+            Identity.tool(),
+            ServerTrust.warningUnless(ClientSettings.SERVER_USER_DEFAULT),
+            machine::tls);
   }
 
   /**

@@ -9,6 +9,7 @@ import io.distfs.server.raft.ReplicatedState;
 import io.distfs.server.rebuild.MetadataInstaller;
 import io.distfs.server.store.DurableMetaStore;
 import io.distfs.server.store.StoreSettings;
+import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.store.StoreAccess;
 import io.distfs.shared.transport.AdminSocket;
 import io.distfs.shared.transport.ClientTls;
@@ -21,6 +22,7 @@ import io.distfs.shared.transport.RequestHandler;
 import io.distfs.shared.transport.RpcClient;
 import io.distfs.shared.transport.ServerTrust;
 import io.distfs.shared.transport.TransportServer;
+import java.net.InetAddress;
 import java.nio.file.FileStore;
 import java.nio.file.Path;
 import java.util.Map;
@@ -49,6 +51,9 @@ public interface Platform {
 
   /** See {@link TransportServer#bind(TransportServer.Settings, Reception)}. */
   Listener listen(TransportServer.Settings settings, Reception reception);
+
+  /** See {@link TransportServer#requireFree}. */
+  void requireFree(InetAddress host, HostPort address);
 
   /** See {@link AdminSocket#bind}. */
   AutoCloseable listenForAdministrators(

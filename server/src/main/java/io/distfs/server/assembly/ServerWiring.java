@@ -142,6 +142,8 @@ public final class ServerWiring {
     Standing standing = new Standing(folder, storage.peers()::others, oldCopies, rpc, onFailure);
     if (listening == null) {
       standing.requireOwnPlace(ownAddresses(folder));
+      // Before it can lead, or announce an address that it cannot have.
+      platform.requireFree(settings.listenOn(), settings.listen());
     }
     rpc.keepTo(oldCopies); // not earlier: it refuses every peer until the log is read
     folder.begin(); // from here on it may vote

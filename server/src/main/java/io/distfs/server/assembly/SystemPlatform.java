@@ -17,6 +17,7 @@ import io.distfs.server.store.Checkpoints;
 import io.distfs.server.store.DurableMetaStore;
 import io.distfs.server.store.RocksDbMetaStore;
 import io.distfs.server.store.StoreSettings;
+import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.error.Reasons;
@@ -36,6 +37,7 @@ import io.distfs.shared.transport.RpcClient;
 import io.distfs.shared.transport.ServerTrust;
 import io.distfs.shared.transport.TransportServer;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,6 +60,11 @@ public class SystemPlatform implements Platform {
   @Override
   public PeerRpc connect(Identity identity, ServerTrust trust, Supplier<ClientTls> tls) {
     return PeerRpc.connect(identity, trust, tls);
+  }
+
+  @Override
+  public void requireFree(InetAddress host, HostPort address) {
+    TransportServer.requireFree(host, address);
   }
 
   @Override

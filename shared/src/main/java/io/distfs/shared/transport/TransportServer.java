@@ -16,8 +16,10 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import io.netty.util.concurrent.GlobalEventExecutor;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.UnknownHostException;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -185,12 +187,24 @@ public final class TransportServer implements Listener {
       closeLoops(); // with what listens already
       HostPort wanted =
           listeners.isEmpty() ? address : new HostPort(host.getHostAddress(), address.port());
-      throw new FsException(
-          Errno.ENXIO,
-          "cannot listen on " + wanted + ": " + remedy(wanted.port(), bound.cause()),
-          bound.cause());
+      throw cannotListen(wanted, bound.cause());
     }
     listeners.add(bound.channel());
+  }
+
+  /** Fails as {@link #bind} would for an address that cannot be had, but accepts no connection. */
+  public static void requireFree(InetAddress host, HostPort address) {
+    try (Socket probe = new Socket()) {
+      probe.setReuseAddress(true);
+      probe.bind(new InetSocketAddress(host, address.port()));
+    } catch (IOException e) {
+      throw cannotListen(address, e);
+    }
+  }
+
+  private static FsException cannotListen(HostPort address, Throwable cause) {
+    return new FsException(
+        Errno.ENXIO, "cannot listen on " + address + ": " + remedy(address.port(), cause), cause);
   }
 
   private static String remedy(int port, Throwable cause) {

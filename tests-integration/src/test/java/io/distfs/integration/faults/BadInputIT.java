@@ -14,10 +14,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a person gets wrong is refused with the values in the message, and soon. */
+@Tag("alone") // its limits include the start of a JVM
 final class BadInputIT {
   private static final Duration SOON = Duration.ofSeconds(20);
 
@@ -77,7 +80,9 @@ final class BadInputIT {
       assertThat(mount.point()).isEmptyDirectory();
       String address = cluster.servers().getFirst().address();
       assertThat(server(data(), "format").status()).isZero();
-      assertRefused(server(data() + "listen: " + address + "\n"), address);
+      Shell.Output refusal = server(data() + "listen: " + address + "\n");
+      assertRefused(refusal, address);
+      assertThat(refusal.text()).as("refused before it takes part").doesNotContain("Raft");
       assertRefused(
           server(
               "data: "
@@ -87,6 +92,35 @@ final class BadInputIT {
                   + "\n"),
           "in use");
     }
+  }
+
+  @Test
+  void statusNamesAnUntrustedOwnerOfThePort() throws IOException {
+    int port = Ports.free(1).getFirst();
+    String listen =
+        "use IO::Socket; $| = 1; $s = IO::Socket::INET->new(LocalAddr => '127.0.0.1:%d', Listen => 9) or die; print 1; while ($c = $s->accept) { $c->recv($m, 999); $c->send(pack 'H*', '%s'); $c->recv($m, 999); close $c }"
+            .formatted(port, helloOfAServer());
+    Process impostor =
+        new ProcessBuilder("setpriv", "--reuid", "65534", "perl", "-e", listen).start();
+    try {
+      assertThat(impostor.getInputStream().read()).isEqualTo('1');
+      assertRefused(
+          Shell.run(
+              Shell.LIMIT,
+              List.of(Checkout.bin("distfs"), "status", "--servers", "127.0.0.1:" + port)),
+          "user 65534, who is not trusted");
+    } finally {
+      impostor.destroy();
+    }
+  }
+
+  private static String helloOfAServer() throws IOException {
+    return Files.readAllLines(Checkout.file("shared/src/test/resources/wire/frame.hex")).stream()
+        .dropWhile(line -> !line.equals("== frame/hello-server"))
+        .skip(1)
+        .takeWhile(line -> !line.isBlank())
+        .map(line -> line.replaceAll("#.*| ", ""))
+        .collect(Collectors.joining());
   }
 
   @Test

@@ -29,6 +29,7 @@ import io.distfs.shared.transport.TransportServer;
 import io.distfs.shared.wire.ClusterCodec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -91,6 +92,10 @@ final class SimulatedPlatform implements Platform {
   public PeerRpc connect(Identity identity, ServerTrust trust, Supplier<ClientTls> tls) {
     return new SimulatedRpc(network, host, identity);
   }
+
+  /** No other program runs on a simulated host. */
+  @Override
+  public void requireFree(InetAddress host, HostPort address) {}
 
   @Override
   public Listener listen(TransportServer.Settings settings, Reception reception) {
