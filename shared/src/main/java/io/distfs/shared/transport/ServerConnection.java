@@ -39,6 +39,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
   private final Budgets budgets;
   private final SharedBudget.Account responses = new SharedBudget.Account();
   private final SharedBudget.Account uploads = new SharedBudget.Account();
+  private final SharedBudget.Account headers = new SharedBudget.Account();
   private final FrameDecoder decoder;
   private final @Nullable EventLoopGroup bulkLoops;
   private final @Nullable RemotePeer remote;
@@ -104,11 +105,15 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
   }
 
   private boolean claimPayload(Channel channel, FrameHeader head) {
-    if (head.payloadBytes() == 0 || head.kind() == MessageKind.RAFT.number()) {
+    if (UploadClaim.bytesOf(head) == 0
+        || (head.kind() == MessageKind.RAFT.number() && !isClient())) {
       return true;
     }
     SharedBudget budget = isClient() ? budgets.uploads() : budgets.forwarded();
-    arriving = new UploadClaim(channel, budget, uploads, head, () -> resume(channel));
+    arriving =
+        head.payloadBytes() == 0
+            ? new UploadClaim(channel, budgets.headers(), headers, head, () -> resume(channel))
+            : new UploadClaim(channel, budget, uploads, head, () -> resume(channel));
     return arriving.acquire();
   }
 
@@ -259,6 +264,9 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
             paceSoon(channel);
           });
       pace(channel);
+    } else if (arriving != null) {
+      arriving.complete(0).run();
+      arriving = null;
     }
     return payload;
   }

@@ -9,9 +9,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The memory for a payload that is about to arrive. Until it is granted the connection is not read,
- * and the sender gets progress notices, which also keep TCP from giving up on the closed window.
- * Confined to the event loop of its channel, but for the callbacks of the budget.
+ * The memory for a payload or a large header that is about to arrive. Until it is granted the
+ * connection is not read, and the sender gets progress notices, which also keep TCP from giving up
+ * on the closed window. Confined to the event loop of its channel, but for the callbacks of the
+ * budget.
  */
 final class UploadClaim implements SharedBudget.Claimant {
   private static final Logger LOG = LoggerFactory.getLogger(UploadClaim.class);
@@ -42,7 +43,13 @@ final class UploadClaim implements SharedBudget.Claimant {
     this.budget = budget;
     this.requestId = frame.requestId();
     this.resume = resume;
-    this.claim = budget.new Claim(account, frame.payloadBytes(), frame.payloadBytes(), this);
+    this.claim = budget.new Claim(account, bytesOf(frame), bytesOf(frame), this);
+  }
+
+  /** What a frame has to claim; 0 for a small one without a payload. */
+  static int bytesOf(FrameHeader frame) {
+    return frame.payloadBytes()
+        + (frame.headerBytes() > SharedBudget.ALLOWANCE_BYTES ? frame.headerBytes() : 0);
   }
 
   /** Returns whether the payload may be read at once. */

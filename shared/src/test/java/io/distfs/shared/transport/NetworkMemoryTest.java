@@ -153,6 +153,14 @@ class NetworkMemoryTest {
 
   /** Begins requests, and then neither sends their payloads nor reads. */
   private void pauseAfter(int count, MessageKind kind, int payloadBytes) throws Exception {
+    Socket tls = connect();
+    for (int id = 1; id <= count; id++) {
+      tls.getOutputStream()
+          .write(RawFrames.of(FrameType.REQUEST, kind, id, ByteBuffer.allocate(0), payloadBytes));
+    }
+  }
+
+  private Socket connect() throws Exception {
     Socket socket = new Socket(address.host(), address.port());
     paused.add(socket);
     Socket tls =
@@ -161,10 +169,30 @@ class NetworkMemoryTest {
             .createSocket(socket, address.host(), address.port(), true);
     tls.getOutputStream().write(RawTls.hello());
     assertThat(tls.getInputStream().read()).isNotNegative();
-    for (int id = 1; id <= count; id++) {
-      tls.getOutputStream()
-          .write(RawFrames.of(FrameType.REQUEST, kind, id, ByteBuffer.allocate(0), payloadBytes));
+    return tls;
+  }
+
+  @Test
+  void incompleteHeadersShareABudget() throws Exception {
+    byte[] frame =
+        RawFrames.of(FrameType.REQUEST, MessageKind.LEASED_QUERY, 1, ByteBuffer.allocate(MIB), 0);
+    for (int i = 0; i < 6; i++) {
+      connect().getOutputStream().write(frame, 0, 1000);
     }
+    await()
+        .until(
+            () ->
+                budgets.byName().values().stream().mapToInt(SharedBudget::waitingClaims).sum()
+                    == 2);
+
+    assertThat(
+            client.question(address, MessageKind.LEASED_QUERY, ByteBuffer.allocate(0), LONG).join())
+        .isEqualTo(DATA);
+    var large = client.question(address, MessageKind.LEASED_QUERY, ByteBuffer.allocate(MIB), LONG);
+    for (Socket socket : paused) {
+      socket.close();
+    }
+    assertThat(large.join()).isEqualTo(DATA);
   }
 
   @Test
