@@ -3,6 +3,7 @@ package io.distfs.rules.apply;
 import io.distfs.rules.row.Dentry;
 import io.distfs.rules.row.Inode;
 import io.distfs.rules.row.Level;
+import io.distfs.rules.row.Limits;
 import io.distfs.rules.row.Refusal;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.Credentials;
@@ -87,10 +88,17 @@ final class RenameRule {
     if (from == to) {
       return;
     }
-    boolean intoItself = moved.isDirectory() && transition.records().isWithin(to, moved.id);
+    long stepsMax =
+        transition.level() < Level.SCALE || transition.isPromised()
+            ? Long.MAX_VALUE
+            : Limits.RENAME_DEPTH_MAX;
+    boolean intoItself =
+        moved.isDirectory() && transition.records().isWithin(to, moved.id, stepsMax);
     Refusal.when(intoItself, Errno.EINVAL);
     boolean ontoAncestor =
-        other != null && other.isDirectory() && transition.records().isWithin(from, other.id);
+        other != null
+            && other.isDirectory()
+            && transition.records().isWithin(from, other.id, stepsMax);
     Refusal.when(ontoAncestor, exchange ? Errno.EINVAL : Errno.ENOTEMPTY);
   }
 

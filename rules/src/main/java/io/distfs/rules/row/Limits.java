@@ -35,6 +35,12 @@ public final class Limits {
   /** Greatest length of what a client says of itself. */
   public static final int CLIENT_BYTES_MAX = 1024;
 
+  /**
+   * How deep a directory can be moved. All changes wait while the check for a cycle walks to the
+   * root.
+   */
+  public static final int RENAME_DEPTH_MAX = 32_768;
+
   /** Greatest number of open grants of one kind of a session. */
   public static final int GRANTS_MAX = 64;
 

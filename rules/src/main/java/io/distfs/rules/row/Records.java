@@ -43,8 +43,14 @@ public final class Records {
    * none of those on the way: there may be a million.
    */
   public boolean isWithin(Inode directory, InodeId ancestor) {
+    return isWithin(directory, ancestor, Long.MAX_VALUE);
+  }
+
+  /** The same, but refused with EXDEV if that takes more steps. */
+  public boolean isWithin(Inode directory, InodeId ancestor, long stepsMax) {
     Inode at = directory;
-    while (!at.id.equals(ancestor)) {
+    for (long steps = 0; !at.id.equals(ancestor); steps++) {
+      Refusal.when(steps > stepsMax, Errno.EXDEV);
       if (at.id.equals(InodeId.ROOT) || at.nlink == 0) {
         return false;
       }
