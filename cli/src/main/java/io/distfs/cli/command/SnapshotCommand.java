@@ -135,7 +135,8 @@ final class SnapshotCommand {
         List<SnapshotInfo> snapshots = client.list(directory.inode(), recursive);
         Map<InodeId, String> paths = new HashMap<>();
         snapshots.forEach(one -> paths.computeIfAbsent(one.directory(), client::path));
-        SnapshotView view = new SnapshotView(snapshots, paths, ZoneId.systemDefault());
+        SnapshotView view =
+            new SnapshotView(snapshots, paths, client.unflushed(), ZoneId.systemDefault());
         options.print(view::json, view::text);
         return ExitCodes.OK;
       }
@@ -150,6 +151,7 @@ final class SnapshotCommand {
           new SnapshotView(
               MountServices.snapshots(directory.path()),
               Map.of(directory.inode(), LocalMount.of(directory.path()).inside().toString()),
+              Map.of(),
               ZoneId.systemDefault());
       options.print(view::json, view::text);
       return ExitCodes.OK;

@@ -16,9 +16,13 @@ import java.util.TreeMap;
  * A list of snapshots. Immutable.
  *
  * @param directories the path of each snapshot's directory, from the root of the filesystem
+ * @param unflushed the mounts whose changes a snapshot may lack, by its number
  */
 public record SnapshotView(
-    List<SnapshotInfo> snapshots, Map<InodeId, String> directories, ZoneId zone) {
+    List<SnapshotInfo> snapshots,
+    Map<InodeId, String> directories,
+    Map<Long, List<AwaitedMount>> unflushed,
+    ZoneId zone) {
   /** {@code distfs snapshot list} for people. */
   public String text() {
     if (snapshots.isEmpty()) {
@@ -32,7 +36,25 @@ public record SnapshotView(
           Units.bytes(one.heldBytes()),
           oneLine(directory(one)));
     }
-    return table.render();
+    StringBuilder text = new StringBuilder(table.render());
+    for (SnapshotInfo one : snapshots) {
+      for (AwaitedMount mount : unflushedOf(one)) {
+        text.append(
+                oneLine(
+                    "%s of %s may lack the latest changes of mount %s (session %s)"
+                        .formatted(
+                            name(one.name()),
+                            directory(one),
+                            AwaitedView.name(mount),
+                            mount.session())))
+            .append('\n');
+      }
+    }
+    return text.toString();
+  }
+
+  private List<AwaitedMount> unflushedOf(SnapshotInfo snapshot) {
+    return unflushed.getOrDefault(snapshot.number(), List.of());
   }
 
   /** {@code distfs snapshot list --json}. */
@@ -46,6 +68,9 @@ public record SnapshotView(
     json.put("directory", directory(snapshot));
     json.put("created", snapshot.created().seconds());
     json.put("heldBytes", snapshot.heldBytes());
+    if (!unflushedOf(snapshot).isEmpty()) {
+      json.put("unflushed", unflushedOf(snapshot).stream().map(AwaitedView::json).toList());
+    }
     return json;
   }
 

@@ -13,6 +13,7 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.AwaitedMount;
 import io.distfs.shared.message.ClusterState;
+import io.distfs.shared.message.KeepAlive;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.runtime.RetryPolicy;
 import io.distfs.shared.transport.ClusterRpcs;
@@ -112,12 +113,19 @@ public final class AdminSession implements AutoCloseable {
 
   /** The cluster's feature level. */
   public int level() {
-    var _ = metadata.query(new Query.StatFilesystem()); // waits for a leader
-    HostPort leader = metadata.leader();
-    if (leader == null) {
-      throw new FsException(Errno.EHOSTDOWN, "the cluster has no leader now");
-    }
-    return rpc.ask(leader, ClusterRpcs.CLUSTER, Empty.MESSAGE, FLUSH_LIMIT).local().level();
+    return rpc.ask(require(awaitLeader()), ClusterRpcs.CLUSTER, Empty.MESSAGE, FLUSH_LIMIT)
+        .local()
+        .level();
+  }
+
+  /** After so long without a keep-alive, a mount's session is stale. */
+  int sessionMillis() {
+    return rpc.ask(
+            require(awaitLeader()),
+            MetadataRpcs.KEEP_ALIVE,
+            new KeepAlive(metadata.session().id()),
+            FLUSH_LIMIT)
+        .sessionMillis();
   }
 
   /**
@@ -141,9 +149,12 @@ public final class AdminSession implements AutoCloseable {
   }
 
   private List<AwaitedMount> flushMountsAt(Optional<HostPort> leader) {
-    HostPort address =
-        leader.orElseThrow(() -> new FsException(Errno.EHOSTDOWN, "the cluster has no leader now"));
-    return rpc.ask(address, MetadataRpcs.FLUSH_MOUNTS, Empty.MESSAGE, FLUSH_LIMIT);
+    return rpc.ask(require(leader), MetadataRpcs.FLUSH_MOUNTS, Empty.MESSAGE, FLUSH_LIMIT);
+  }
+
+  private static HostPort require(Optional<HostPort> leader) {
+    return leader.orElseThrow(
+        () -> new FsException(Errno.EHOSTDOWN, "the cluster has no leader now"));
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SnapshotIds;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.AwaitedMount;
+import io.distfs.shared.message.FeatureLevel;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.message.Result;
@@ -16,12 +17,18 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Internal: takes, lists and deletes snapshots, with errors worded for people. Thread-safe. */
 public final class SnapshotClient {
+  private static final Logger LOG = LoggerFactory.getLogger(SnapshotClient.class);
   private static final Duration INDEX_POLL = Duration.ofSeconds(1);
   private static final String NOT_ENABLED =
       "snapshots are not enabled; upgrade all servers, then run 'distfs upgrade --now'";
@@ -48,23 +55,37 @@ public final class SnapshotClient {
    */
   public Taken take(InodeId directory, @Nullable FileName name, IntConsumer onIndexing) {
     List<AwaitedMount> unflushed = prepare(directory, onIndexing);
-    return new Taken(commit(directory, name), unflushed);
+    boolean isRecorded = !unflushed.isEmpty() && session.level() >= FeatureLevel.SCALE;
+    return new Taken(commit(directory, name, isRecorded ? unflushed : List.of()), unflushed);
   }
 
-  /** As {@link #take}, but takes none if a mount has not flushed (EAGAIN). Returns its root. */
+  /**
+   * As {@link #take}, but takes none (EAGAIN) while a mount that has not flushed is within the
+   * session timeout, or cannot be recorded. Returns its root.
+   */
   public InodeId takeComplete(InodeId directory, @Nullable FileName name) {
     List<AwaitedMount> unflushed = prepare(directory, _ -> {});
-    if (!unflushed.isEmpty()) {
+    if (!unflushed.isEmpty() && !mayLack(unflushed)) {
       throw new FsException(
           Errno.EAGAIN,
-          "mount %s is unresponsive, so a snapshot might lack its changes; if it is gone for good, run 'distfs mounts evict'"
+          "mount %s is unresponsive, so a snapshot might lack its changes; try again after the session timeout, or run 'distfs mounts evict'"
               .formatted(FileName.printable(unflushed.getFirst().name().toByteArray())));
     }
-    return commit(directory, name);
+    unflushed.forEach(
+        mount ->
+            LOG.warn(
+                "the snapshot may lack the latest changes of stale session {}", mount.session()));
+    return commit(directory, name, unflushed);
   }
 
-  private InodeId commit(InodeId directory, @Nullable FileName name) {
-    return SnapshotIds.of(mutate(new Mutation.TakeSnapshot(directory, name)), directory);
+  private boolean mayLack(List<AwaitedMount> unflushed) {
+    int timeoutMillis = session.sessionMillis();
+    return session.level() >= FeatureLevel.SCALE
+        && unflushed.stream().allMatch(mount -> mount.lateMillis() >= timeoutMillis);
+  }
+
+  private InodeId commit(InodeId directory, @Nullable FileName name, List<AwaitedMount> unflushed) {
+    return SnapshotIds.of(mutate(new Mutation.TakeSnapshot(directory, name, unflushed)), directory);
   }
 
   private List<AwaitedMount> prepare(InodeId directory, IntConsumer onIndexing) {
@@ -98,6 +119,21 @@ public final class SnapshotClient {
               .page();
       all.addAll(page);
     } while (page.size() == Query.PAGE_MAX);
+    return all;
+  }
+
+  /** The mounts whose latest changes may be missing from snapshots, by the snapshot's number. */
+  public Map<Long, List<AwaitedMount>> unflushed() {
+    NavigableMap<Long, List<AwaitedMount>> all = new TreeMap<>();
+    boolean hasMore = session.level() >= FeatureLevel.SCALE;
+    while (hasMore) {
+      Query query = new Query.ListIncompleteSnapshots(all.isEmpty() ? 0 : all.lastKey());
+      if (!(session.metadata().query(query) instanceof Answer.IncompleteSnapshots(var page))) {
+        throw new FsException(Errno.EPROTO, "unexpected response to " + query);
+      }
+      page.forEach(entry -> all.put(entry.snapshot(), entry.unflushed()));
+      hasMore = page.size() == Answer.IncompleteSnapshots.PAGE_MAX;
+    }
     return all;
   }
 

@@ -96,6 +96,7 @@ public record CloseOrder(boolean awaitsAll, @Nullable InodeId resized, @Nullable
           Mutation.TakeLeases _,
           Mutation.MarkStale _,
           Mutation.LateDelivery _,
+          Mutation.ExpireLeases _,
           Mutation.RaiseOrphanFloor _,
           Mutation.ResumeSession _,
           Mutation.SetSessionMode _,

@@ -4,6 +4,7 @@ import io.distfs.rules.row.BlockRecord;
 import io.distfs.rules.row.Inode;
 import io.distfs.rules.row.Level;
 import io.distfs.rules.row.Limits;
+import io.distfs.rules.row.MovedUploads;
 import io.distfs.rules.row.NamedBlocks;
 import io.distfs.rules.row.Refusal;
 import io.distfs.shared.error.Errno;
@@ -15,6 +16,7 @@ import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Result;
 import java.util.ArrayList;
@@ -146,11 +148,12 @@ final class ContentRule {
     if (blocks.isEmpty()) {
       return;
     }
-    NamedBlocks named = new NamedBlocks(transition.transaction(), transition.session().session());
+    SessionId session = transition.session().session();
+    NamedBlocks named = new NamedBlocks(transition.transaction(), session);
     for (BlockInfo block : blocks) {
       checkServers(transition, block);
       named.use(block.block());
-      Blocks.add(transition, block, 0);
+      Blocks.add(transition, MovedUploads.locate(transition.transaction(), session, block), 0);
     }
   }
 

@@ -2,6 +2,8 @@ package io.distfs.rules.apply;
 
 import io.distfs.rules.row.BlockRecord;
 import io.distfs.rules.row.Keys;
+import io.distfs.rules.row.MovedUploads;
+import io.distfs.rules.row.Records;
 import io.distfs.rules.row.Refusal;
 import io.distfs.rules.row.ServerState;
 import io.distfs.rules.row.ServerStates;
@@ -31,6 +33,7 @@ final class HealingRule {
       case HealingChange.SetDraining set -> setDraining(transition, set);
       case HealingChange.SetQuiet set -> setQuiet(transition, set);
       case HealingChange.SetPlacement set -> setPlacement(transition, set);
+      case HealingChange.MoveUploads move -> moveUploads(transition, move);
       case HealingChange.Leave leave -> leave(transition, leave);
       case HealingChange.Retire(ServerId server) -> retire(transition, server);
     }
@@ -64,6 +67,26 @@ final class HealingRule {
     for (ServerId server : update.verified()) {
       if (transition.cluster().server(server) != null) {
         Blocks.queueReclaim(transition, server, update.block());
+      }
+    }
+  }
+
+  /** An unchanged epoch shows that no target has been told to delete the block since its copy. */
+  private static void moveUploads(Transition transition, HealingChange.MoveUploads move) {
+    Refusal.when(move.epoch() != transition.cluster().epoch(), Errno.EAGAIN);
+    Refusal.when(!state(transition, move.from()).isDeparting(), Errno.EINVAL);
+    for (HealingChange.Upload upload : move.uploads()) {
+      List<ServerId> lasting =
+          upload.servers().stream()
+              .distinct()
+              .filter(server -> state(transition, server).acceptsBlocks())
+              .toList();
+      Refusal.when(lasting.size() < transition.cluster().replicas(), Errno.EINVAL);
+      Records records = transition.records();
+      if (records.block(upload.block()) == null
+          && records.grants(upload.session()).blockRange(upload.block().value()) != null) {
+        MovedUploads.put(transition.transaction(), upload.session(), upload.block(), lasting);
+        Blocks.queueReclaim(transition, move.from(), upload.block());
       }
     }
   }

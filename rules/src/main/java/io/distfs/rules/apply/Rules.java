@@ -85,6 +85,7 @@ final class Rules {
       case Mutation.Claim wish -> TogetherRule.claim(transition, wish);
       case Mutation.TakeLeases wish -> Sessions.takeLeases(transition, wish);
       case Mutation.MarkStale wish -> Sessions.markStale(transition, wish);
+      case Mutation.ExpireLeases expire -> Sessions.expireLeases(transition, expire.session());
       case Mutation.LateDelivery late -> LateDeliveryRule.step(transition, late);
       case Mutation.ResumeSession _ -> Sessions.resume(transition);
       case Mutation.SetSessionMode wish -> Sessions.setMode(transition, wish.mode());

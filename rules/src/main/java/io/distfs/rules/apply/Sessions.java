@@ -62,6 +62,7 @@ final class Sessions {
     SnapshotRule.endSession(transaction, session);
     LockRule.endSession(transition, session);
     LateDeliveryRule.endSession(transition, session);
+    clearExpiry(transition, session);
     forgetOutcomes(transition, state, state.lastApplied() + 1);
     NamedBlocks named = new NamedBlocks(transition.transaction(), session);
     transition.records().grants(session).blocks().forEach(named::forget);
@@ -96,9 +97,27 @@ final class Sessions {
     if (state.staleSince() != null) {
       store(transition, state.withStaleSince(null));
     }
+    clearExpiry(transition, wish.session());
     byte[] key = Keys.session(Keys.SESSION_LEASES_TAG, wish.session());
     transition.transaction().put(Table.SESSION, key, NumberCodec.presence());
     return new Result.None();
+  }
+
+  static Result expireLeases(Transition transition, SessionId session) {
+    SessionState _ = existing(transition, session);
+    transition
+        .transaction()
+        .put(
+            Table.SESSION, Keys.session(Keys.SESSION_EXPIRED_TAG, session), NumberCodec.presence());
+    return new Result.None();
+  }
+
+  private static void clearExpiry(Transition transition, SessionId session) {
+    if (transition.level() >= Level.SCALE) {
+      transition
+          .transaction()
+          .delete(Table.SESSION, Keys.session(Keys.SESSION_EXPIRED_TAG, session));
+    }
   }
 
   static Result setTerm(Transition transition, MemberChange.KeepSessions wish) {

@@ -1,6 +1,7 @@
 package io.distfs.rules.apply;
 
 import io.distfs.rules.row.Inode;
+import io.distfs.rules.row.Level;
 import io.distfs.rules.row.LinkIndex;
 import io.distfs.rules.row.MetaReader;
 import io.distfs.rules.row.MetaTransaction;
@@ -8,6 +9,7 @@ import io.distfs.rules.row.Refusal;
 import io.distfs.rules.row.SnapshotCounters;
 import io.distfs.rules.row.SnapshotRecord;
 import io.distfs.rules.row.SnapshotTable;
+import io.distfs.rules.row.UnflushedMounts;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.SnapshotInfo;
@@ -49,6 +51,10 @@ final class SnapshotRule {
     SnapshotTable.add(
         transaction,
         new SnapshotRecord(number, directory.id, transition.now(), 0, false, taker, name));
+    if (name != null && !take.unflushed().isEmpty()) {
+      Refusal.when(transition.level() < Level.SCALE, Errno.EOPNOTSUPP);
+      UnflushedMounts.put(transaction, number, take.unflushed());
+    }
     counters.taken(number).write(transaction);
     return new Result.Granted(number, 1);
   }
@@ -79,6 +85,7 @@ final class SnapshotRule {
 
   private static void hide(MetaTransaction transaction, SnapshotRecord snapshot) {
     SnapshotTable.remove(transaction, snapshot);
+    UnflushedMounts.remove(transaction, snapshot.number());
     SnapshotTable.add(transaction, snapshot.deleted());
     SnapshotCounters.read(transaction).deleted().write(transaction);
   }

@@ -10,6 +10,7 @@ import io.distfs.rules.row.LateDeliveryTable;
 import io.distfs.rules.row.LogEnds;
 import io.distfs.rules.row.Members;
 import io.distfs.rules.row.MembersCodec;
+import io.distfs.rules.row.MovedUploads;
 import io.distfs.rules.row.NamedBlocks;
 import io.distfs.rules.row.NumberCodec;
 import io.distfs.rules.row.OrphanRecord;
@@ -91,13 +92,26 @@ final class SessionCheck {
       case Keys.SESSION_GRANTS_TAG -> grants(session, Grants.decode(value));
       case Keys.SESSION_HELD_TAG -> held(session, key, value);
       case Keys.SESSION_NAMED_TAG -> named(session, key, value);
-      case Keys.SESSION_LEASES_TAG -> takesLeases(session, key, value);
+      case Keys.SESSION_UPLOAD_TAG ->
+          movedUpload(session, new BlockId(Keys.numberAt(key, 1 + Long.BYTES)));
+      case Keys.SESSION_LEASES_TAG, Keys.SESSION_EXPIRED_TAG -> takesLeases(session, key, value);
       case Keys.SESSION_WRITTEN_TAG -> written(session, key, value);
       case Keys.SESSION_MODE_TAG -> mode(session, NumberCodec.decode(value));
       case Keys.SESSION_LATE_TAG, Keys.SESSION_MISSED_TAG -> lateWriter(session, value);
       case Keys.SESSION_READER_TAG -> staleReader(session);
       case Keys.SESSION_REVOKED_TAG -> revoked(session, DelegationRow.decode(key, value));
       default -> throw new CorruptStateException("unknown kind of record " + key[0]);
+    }
+  }
+
+  private void movedUpload(SessionId session, BlockId block) {
+    if (MovedUploads.servers(records.reader(), session, block).isEmpty()
+        || records.grants(session).blockRange(block.value()) == null) {
+      inspection.problem(
+          "uploaded block "
+              + block
+              + " is on no server, or in no open grant of session "
+              + session);
     }
   }
 

@@ -19,6 +19,7 @@ import io.distfs.rules.row.Records;
 import io.distfs.rules.row.SnapshotRecord;
 import io.distfs.rules.row.SnapshotTable;
 import io.distfs.rules.row.Table;
+import io.distfs.rules.row.UnflushedMounts;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SnapshotIds;
@@ -60,6 +61,7 @@ final class SnapshotCheck {
     all.forEach(this::snapshot);
     long deleted = all.stream().filter(SnapshotRecord::isDeleted).count();
     long rows = all.stream().mapToLong(one -> 1L + SnapshotTable.indexKeys(one).size()).sum();
+    rows += all.stream().filter(one -> !UnflushedMounts.of(reader, one.number()).isEmpty()).count();
     inspection.compare("number of snapshots", containment.counters().live(), all.size() - deleted);
     inspection.compare("number of deleted snapshots", containment.counters().deleting(), deleted);
     inspection.compare(

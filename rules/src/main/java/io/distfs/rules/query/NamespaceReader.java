@@ -10,6 +10,7 @@ import io.distfs.rules.row.Refusal;
 import io.distfs.rules.row.SavingsRow;
 import io.distfs.rules.row.StoredSettings;
 import io.distfs.rules.row.Table;
+import io.distfs.rules.row.UnflushedMounts;
 import io.distfs.rules.row.XattrNames;
 import io.distfs.rules.row.Xattrs;
 import io.distfs.shared.error.Errno;
@@ -67,6 +68,8 @@ public final class NamespaceReader {
         case Query.GetXattr get -> getXattr(get);
         case Query.ListXattrs list -> listXattrs(list);
         case Query.GetFileMap get -> FileMapReader.read(records, get);
+        case Query.ListIncompleteSnapshots list ->
+            UnflushedMounts.after(records.reader(), list.after());
         case Query.ListSnapshots list -> new StoredSnapshots(records.reader()).list(list);
         case Query.RoomFor room -> withSettings(room, rooms.apply(RoomReader.read(records, room)));
         case Query.GetUsage get ->

@@ -192,13 +192,27 @@ public final class StateFacts {
     return records.session(session) != null;
   }
 
-  /** Whether the session may have read leases: it takes leases, and is not stale. */
+  /** Whether the session may have read leases: it takes leases, and they have not expired. */
   public boolean takesLeases(SessionId session) {
     SessionState state = records.session(session);
     byte[] key = Keys.session(Keys.SESSION_LEASES_TAG, session);
     return state != null
         && state.staleSince() == null
-        && records.reader().get(Table.SESSION, key) != null;
+        && records.reader().get(Table.SESSION, key) != null
+        && !hasExpiredLeases(session);
+  }
+
+  /** Whether a leader has missed the session for half its timeout, with no lease granted since. */
+  public boolean hasExpiredLeases(SessionId session) {
+    return records.reader().get(Table.SESSION, Keys.session(Keys.SESSION_EXPIRED_TAG, session))
+        != null;
+  }
+
+  /** The stale sessions, each with its open grants. */
+  public Map<SessionId, Grants> staleGrants() {
+    Map<SessionId, Grants> grants = new LinkedHashMap<>();
+    staleSessions().keySet().forEach(session -> grants.put(session, records.grants(session)));
+    return grants;
   }
 
   /** Whether this ID has been given to a session, which may have ended since. */

@@ -1,5 +1,6 @@
 package io.distfs.rules.query;
 
+import io.distfs.rules.row.Inode;
 import io.distfs.rules.row.LinkIndex;
 import io.distfs.rules.row.MetaReader;
 import io.distfs.rules.row.Records;
@@ -40,6 +41,17 @@ public final class StoredSnapshots {
         : inodes.stream()
             .filter(inode -> SnapshotTable.newest(reader, inode, Long.MAX_VALUE) > 0)
             .collect(Collectors.toSet());
+  }
+
+  /** The parent of a directory that could be removed, as far as snapshots go; otherwise null. */
+  public @Nullable InodeId parentIfRemovable(InodeId directory) {
+    Inode inode = new Records(reader).inode(directory);
+    return inode == null
+            || inode.parent == 0
+            || directory.equals(InodeId.ROOT)
+            || SnapshotTable.hasAny(reader, directory)
+        ? null
+        : new InodeId(inode.parent);
   }
 
   /** The command that the leader should propose next; null if there is no work. */

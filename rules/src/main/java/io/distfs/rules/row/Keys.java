@@ -81,6 +81,8 @@ public final class Keys {
   public static final int SESSION_LATE_TAG = 10;
   public static final int SESSION_READER_TAG = 11;
   public static final int SESSION_MISSED_TAG = 12;
+  public static final int SESSION_UPLOAD_TAG = 13;
+  public static final int SESSION_EXPIRED_TAG = 14;
 
   private Keys() {}
 

@@ -43,6 +43,7 @@ public final class NamedBlocks {
   /** A grant is closed: no id of it can be named any more. */
   public void forget(Grants.Range grant) {
     transaction.delete(Table.SESSION, Keys.named(session, grant));
+    MovedUploads.forget(transaction, session, grant);
   }
 
   /** The bits of a grant; none are set if there is no record. */

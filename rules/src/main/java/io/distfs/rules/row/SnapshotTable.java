@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  *   3 | directory | name               live named snapshots
  *   4 | session | number               live temporary snapshots
  *   5 | number                         deleted snapshots; the value also has the next pin to purge
+ *   6 | number                         see {@link UnflushedMounts}
  * </pre>
  */
 public final class SnapshotTable {

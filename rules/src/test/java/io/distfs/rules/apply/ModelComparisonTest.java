@@ -66,6 +66,7 @@ class ModelComparisonTest {
       kinds.remove(Mutation.Members.class);
       kinds.remove(Mutation.TakeLeases.class);
       kinds.remove(Mutation.MarkStale.class);
+      kinds.remove(Mutation.ExpireLeases.class);
       kinds.remove(Mutation.LateDelivery.class); // see LateDeliveryRuleTest
       kinds.remove(Mutation.RaiseOrphanFloor.class); // see OrphanFloorTest
       kinds.remove(Mutation.Delegation.class);

@@ -214,6 +214,7 @@ public final class ReferenceModel {
           Mutation.TakeLeases _,
           Mutation.MarkStale _,
           Mutation.LateDelivery _,
+          Mutation.ExpireLeases _,
           Mutation.RaiseOrphanFloor _,
           Mutation.Delegation _,
           Mutation.OpenBoundSession _,

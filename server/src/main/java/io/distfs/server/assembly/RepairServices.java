@@ -14,6 +14,7 @@ import io.distfs.server.repair.RepairActivities;
 import io.distfs.server.repair.RepairCommands;
 import io.distfs.server.repair.ReplicaReports;
 import io.distfs.server.repair.StoreAudit;
+import io.distfs.server.repair.UploadMover;
 import io.distfs.server.replication.BlockFetch;
 import io.distfs.server.replication.BlockService;
 import io.distfs.server.replication.CopyService;
@@ -51,6 +52,7 @@ final class RepairServices {
   private final ReplicaReports strays;
   private final Inventory inventory;
   private final StoreAudit audit;
+  private final UploadMover uploads;
 
   RepairServices(ServerCore core, DiskArray store, BlockServices blocks, SystemCommands log) {
     this.core = core;
@@ -118,6 +120,7 @@ final class RepairServices {
                 strays::report,
                 inventory::isTaken,
                 Scheduler.current()::nanos));
+    uploads = new UploadMover(self, state, store, audit, messages);
   }
 
   private static void registerJobs(
@@ -161,6 +164,7 @@ final class RepairServices {
     routes.handle(BlockRpcs.BLOCK_COPY, orders::copy);
     routes.handle(BlockRpcs.COPIES_LOST, reports::lost);
     routes.handle(BlockRpcs.STRAY_REPLICAS, reports::strays);
+    routes.handle(BlockRpcs.UPLOADS_MOVED, reports::moved);
     routes.serve(AdminRpcs.SERVER_ADMIN, core.pools().maintenance(), commands::serve);
   }
 
@@ -180,6 +184,11 @@ final class RepairServices {
     // Each looks at every block, which takes long.
     TaskLane sweeps = closing.add("sweeps", core.tasks().lane("distfs-sweeps", store.opened()));
     sweeps.repeat(TaskSpec.onEveryServer("sweep", AUDIT_PERIOD), audit::run);
+    sweeps.repeat(
+        TaskSpec.onEveryServer("upload-moves", STEP_PERIOD)
+            .dormantUnless(uploads::isDue)
+            .fromLevel(Level.SCALE),
+        uploads::run);
     sweeps.repeat(
         TaskSpec.onEveryServer("block-lists", AUDIT_PERIOD).dormantWhenIdle(),
         store::listIdleFiles);

@@ -1,5 +1,6 @@
 package io.distfs.server.disk;
 
+import io.distfs.server.block.BlockDescription;
 import io.distfs.server.block.BlockLocks;
 import io.distfs.server.block.BlockPlace;
 import io.distfs.server.block.BlockStorage;
@@ -157,6 +158,11 @@ public final class DiskArray implements BlockStorage {
   /** See {@link BlockStore#place}. Mounts are not sent to a failing disk. */
   public BlockPlace place(BlockId block) {
     return fromHolder(block, OpenDisk::isInService, disk -> disk.use(store -> store.place(block)));
+  }
+
+  /** See {@link BlockStore#describe}. */
+  public BlockDescription describe(BlockId block) {
+    return fromHolder(block, _ -> true, disk -> disk.call(store -> store.describe(block)));
   }
 
   /** See {@link BlockStore#salvage}. */

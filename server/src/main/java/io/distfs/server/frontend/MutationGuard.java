@@ -64,6 +64,7 @@ final class MutationGuard {
       case Mutation.RelocateData move -> levelOf(move.blocks());
       case Mutation.Unlink unlink when unlink.run() != 0 -> FeatureLevel.RESILIENCE;
       case Mutation.RemoveDirectory remove when remove.run() != 0 -> FeatureLevel.RESILIENCE;
+      case Mutation.TakeSnapshot take when !take.unflushed().isEmpty() -> FeatureLevel.SCALE;
       case Mutation.ChangeSettings change
           when change.values().keySet().stream().anyMatch(Setting::isSoft) ->
           FeatureLevel.RESILIENCE;

@@ -484,9 +484,19 @@ public final class LeaseTable {
    * @param contents those whose content changes
    */
   public boolean isFree(SessionId by, List<Wanted> wanted, List<InodeId> contents, long nowNanos) {
+    return isFreeBeside(_ -> false, by, wanted, contents, nowNanos);
+  }
+
+  private boolean isFreeBeside(
+      Predicate<SessionId> tolerated,
+      SessionId by,
+      List<Wanted> wanted,
+      List<InodeId> contents,
+      long nowNanos) {
     for (Wanted one : wanted) {
       if (!conflicting(by, one.inode(), contents.contains(one.inode())).isEmpty()
-          || writers.other(by, one.inode()) != null
+          || (writers.other(by, one.inode()) != null
+              && !writers.others(by, one.inode()).stream().allMatch(tolerated))
           || (one.losesName() && believed.leftNanos(by, one.inode(), nowNanos) > 0)) {
         return false;
       }
@@ -520,6 +530,37 @@ public final class LeaseTable {
 
   /** Recalls what keeps these inodes from being {@linkplain #isFree free}, and pauses grants. */
   public void clear(SessionId by, List<Wanted> wanted, List<InodeId> contents, long nowNanos) {
+    // Background work never ends a stale session.
+    recallAndContend(_ -> !by.equals(SessionId.SYSTEM), by, wanted, contents, nowNanos);
+  }
+
+  /**
+   * Whether a snapshot may be taken or deleted now; otherwise as {@link #clear}. It changes nothing
+   * that a stale writer has dirty, unless that has removed the directory.
+   *
+   * @param parent on which a removal needs a write lease too; null if none is possible
+   */
+  public boolean clearForSnapshot(
+      SessionId by,
+      List<Wanted> wanted,
+      @Nullable InodeId parent,
+      Predicate<SessionId> isStale,
+      long nowNanos) {
+    Predicate<SessionId> conflicts =
+        writer -> parent != null && writers.lastBy(writer, parent) != 0;
+    boolean isFree = isFreeBeside(isStale.and(conflicts.negate()), by, wanted, List.of(), nowNanos);
+    if (!isFree) {
+      recallAndContend(conflicts, by, wanted, List.of(), nowNanos);
+    }
+    return isFree;
+  }
+
+  private void recallAndContend(
+      Predicate<SessionId> endsIfStale,
+      SessionId by,
+      List<Wanted> wanted,
+      List<InodeId> contents,
+      long nowNanos) {
     for (Wanted one : wanted) {
       InodeId inode = one.inode();
       boolean changesContent = contents.contains(inode);
@@ -530,7 +571,7 @@ public final class LeaseTable {
       }
       SessionId writer = writers.other(by, inode);
       if (writer != null) {
-        if (!by.equals(SessionId.SYSTEM)) { // background work never ends a stale session
+        if (endsIfStale.test(writer)) {
           contended.add(writer);
         }
         blockers.note(by, writer, sessions.get(writer), nowNanos);

@@ -10,6 +10,7 @@ import io.distfs.shared.message.AwaitLease.Wanted;
 import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.MutationKind;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.Responder;
 import io.distfs.shared.wire.CommandCodec;
@@ -179,9 +180,7 @@ public final class ChangeGate {
       arrival.waitsForTheLog(now);
       return false;
     }
-    List<InodeId> contents = arrival.change().contents();
-    if (!arrival.change().isFlush() && !table.isFree(by, touched, contents, now)) {
-      table.clear(by, touched, contents, now);
+    if (!arrival.change().isFlush() && !clear(arrival, touched, table, now)) {
       table.releaseNames(by, arrival.change());
       return false;
     }
@@ -193,6 +192,21 @@ public final class ChangeGate {
     }
     batcher.submit(arrival.bytes(), arrival.cuts(), arrival);
     return true;
+  }
+
+  /** Returns whether no lease conflicts with a command, and recalls those that do. */
+  private boolean clear(Arrival arrival, List<Wanted> touched, LeaseTable table, long now) {
+    SessionId by = arrival.by();
+    if (arrival.change().kind() == MutationKind.SNAPSHOT) {
+      InodeId parent = state.parentIfRemovable(arrival.change().inodes().getFirst());
+      return table.clearForSnapshot(by, touched, parent, leases::isStale, now);
+    }
+    List<InodeId> contents = arrival.change().contents();
+    boolean isFree = table.isFree(by, touched, contents, now);
+    if (!isFree) {
+      table.clear(by, touched, contents, now);
+    }
+    return isFree;
   }
 
   /** Who is overtaken gets no lease: beside a busy writer that would be so time after time. */
@@ -255,6 +269,9 @@ public final class ChangeGate {
   }
 
   private boolean meetsLateWriter(Arrival arrival) {
+    if (arrival.change().kind() == MutationKind.SNAPSHOT) {
+      return false; // it passes once the writer is stale
+    }
     List<InodeId> inodes = touched(arrival.change()).stream().map(Wanted::inode).toList();
     Boolean late =
         leases.with(table -> table.hasLateWriter(arrival.by(), inodes, nanoClock.getAsLong()));

@@ -26,7 +26,7 @@ final class FlushBarrier {
   private static final int WAITING_MAX = 16_384;
 
   private final Leases leases;
-  private final Predicate<SessionId> isStale;
+
   private final LinkedBlockingQueue<Request> waiting = new LinkedBlockingQueue<>(WAITING_MAX);
 
   /** Confined to {@link #look}, as {@link #round} is. */
@@ -38,9 +38,8 @@ final class FlushBarrier {
 
   private record Round(LeaseTable table, FlushRound flush, long beganNanos) {}
 
-  FlushBarrier(Leases leases, Predicate<SessionId> isStale) {
+  FlushBarrier(Leases leases) {
     this.leases = leases;
-    this.isStale = isStale;
   }
 
   /**
@@ -84,7 +83,7 @@ final class FlushBarrier {
     }
     round = current;
     Set<SessionId> pending = current.flush.advance(nowNanos);
-    if (pending.stream().filter(this::isInScope).allMatch(isStale)
+    if (pending.stream().filter(this::isInScope).allMatch(leases::isStale)
         || nowNanos - current.beganNanos >= ROUND_NANOS_MAX) {
       current.flush.end();
       round = null;

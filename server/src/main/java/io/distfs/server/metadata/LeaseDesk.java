@@ -18,6 +18,7 @@ import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Result;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -64,12 +65,12 @@ public final class LeaseDesk {
     this.nanoClock = context.nanoClock();
     this.isStale = isStale;
     this.times = LeaseTimes.of(context.session());
-    this.leases = new Leases(state::appliedIndex);
+    this.leases = new Leases(state::appliedIndex, isStale);
     this.line = new RecallLine(leases);
     this.delegations = new DelegationRecalls(context, leases, line, isStale, batcher);
     this.gate = new ChangeGate(context, leases, delegations, batcher, this::lookSoon);
     this.questions = new QuestionLine(leases, this::lookSoon);
-    this.barrier = new FlushBarrier(leases, isStale);
+    this.barrier = new FlushBarrier(leases);
     state.onApplied(this::applied);
     state.onApplied((_, _) -> recallForQuotas(state.quotaRecalls()));
   }
@@ -134,7 +135,7 @@ public final class LeaseDesk {
     return late == null ? Map.of() : late;
   }
 
-  /** The first {@link AwaitedMount#COUNT_MAX} of these sessions. */
+  /** The first {@link AwaitedMount#COUNT_MAX} of these sessions, the stale ones last. */
   private List<AwaitedMount> describe(
       Collection<SessionId> sessions, Map<SessionId, Long> lateNanos) {
     if (sessions.isEmpty()) {
@@ -143,7 +144,7 @@ public final class LeaseDesk {
     try (MetaStore.Snapshot snapshot = state.snapshot()) {
       StateFacts facts = new StateFacts(snapshot);
       return sessions.stream()
-          .sorted()
+          .sorted(Comparator.comparing(isStale::test).thenComparing(Comparator.naturalOrder()))
           .flatMap(session -> Stream.ofNullable(facts.session(session)))
           .limit(AwaitedMount.COUNT_MAX)
           .map(

@@ -3,6 +3,7 @@ package io.distfs.server.metadata;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.server.lease.LeaseTable;
 import io.distfs.server.lease.Told;
+import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Generation;
 import io.distfs.shared.message.Lease;
 import io.distfs.shared.runtime.Scheduler;
@@ -11,6 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Leases {
   private final LongSupplier appliedIndex;
+  private final Predicate<SessionId> isStale;
   private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
@@ -40,8 +43,13 @@ public final class Leases {
   /** Changes under way that looked names up while unseen ones may have changed just those. */
   private volatile AtomicInteger misled = new AtomicInteger();
 
-  Leases(LongSupplier appliedIndex) {
+  Leases(LongSupplier appliedIndex, Predicate<SessionId> isStale) {
     this.appliedIndex = appliedIndex;
+    this.isStale = isStale;
+  }
+
+  boolean isStale(SessionId session) {
+    return isStale.test(session);
   }
 
   /** This server begins to lead, with a table of its own; or leads no more, with none. */

@@ -274,6 +274,11 @@ public final class MetadataState implements ReplicatedState {
     return new StoredSnapshots(store).snapshotted(inodes);
   }
 
+  /** See {@link StoredSnapshots#parentIfRemovable}; as applied here. */
+  @Nullable InodeId parentIfRemovable(InodeId directory) {
+    return new StoredSnapshots(store).parentIfRemovable(directory);
+  }
+
   /** What a command of a session touched, see {@link StateFacts#written()}. */
   @Nullable Written written(SessionId session, long sequence) {
     return new StateFacts(store).written(session, sequence);

@@ -45,6 +45,7 @@ final class ChangeWatch {
           Mutation.TakeLeases _,
           Mutation.MarkStale _,
           Mutation.LateDelivery _,
+          Mutation.ExpireLeases _,
           Mutation.RaiseOrphanFloor _,
           Mutation.CloseSession _,
           Mutation.ExpireSession _,

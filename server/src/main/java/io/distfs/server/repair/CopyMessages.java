@@ -7,6 +7,7 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.BlockCopy;
 import io.distfs.shared.message.ClusterState;
+import io.distfs.shared.message.HealingChange;
 import io.distfs.shared.message.LostCopies;
 import io.distfs.shared.transport.BlockRpcs;
 import io.distfs.shared.transport.ClusterRpcs;
@@ -49,6 +50,11 @@ public final class CopyMessages implements CopyClient, LeaderClient {
   @Override
   public CompletableFuture<Void> reportStrays(LostCopies replicas) {
     return askLeader(BlockRpcs.STRAY_REPLICAS, replicas).thenAccept(_ -> {});
+  }
+
+  /** Completes when the leader has committed it. */
+  CompletableFuture<Void> reportMoved(HealingChange.MoveUploads move) {
+    return askLeader(BlockRpcs.UPLOADS_MOVED, move).thenAccept(_ -> {});
   }
 
   @Override

@@ -21,7 +21,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** The leader's end of the servers' reports of bad and stray replicas. Thread-safe. */
+/** The leader's end of the servers' reports of bad, stray and moved replicas. Thread-safe. */
 public final class LostCopiesService {
   private final MetadataState state;
   private final SystemCommands commands;
@@ -64,6 +64,15 @@ public final class LostCopiesService {
     call.reply(Empty.MESSAGE);
   }
 
+  /** {@code UPLOADS_MOVED}. */
+  public void moved(HealingChange.MoveUploads move, Call<Empty> call) {
+    call.request().requireFrom(move.from());
+    if (state.level() < Level.SCALE) {
+      throw new FsException(Errno.EOPNOTSUPP, "the cluster is at level " + state.level());
+    }
+    call.replyLater(commit(new Mutation.Heal(move)));
+  }
+
   private CompletableFuture<Empty> record(LostCopies lost, List<BlockRow> rows) {
     if (state.level() < Level.PLACE_BLOCKS) {
       throw new FsException(Errno.EOPNOTSUPP, "the cluster is at level " + state.level());
@@ -78,13 +87,17 @@ public final class LostCopiesService {
             : new Mutation.Heal(
                 new HealingChange.MarkBad(
                     new LostCopies(lost.server(), rows.stream().map(BlockRow::block).toList())));
+    return commit(command);
+  }
+
+  private CompletableFuture<Empty> commit(Mutation command) {
     return commands
         .propose(command)
         .thenApply(
             outcome -> {
               if (outcome.errno() != Errno.OK) {
                 throw new FsException(
-                    outcome.errno(), "the feature level has just changed; try again");
+                    outcome.errno(), "the feature level or the map has just changed; try again");
               }
               return Empty.MESSAGE;
             });

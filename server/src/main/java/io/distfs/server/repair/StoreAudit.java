@@ -43,7 +43,7 @@ public final class StoreAudit {
   private long newestReclaim;
   private boolean isUnsettled;
   private long periodNanos = PERIOD_NANOS_MIN;
-  private volatile long uncommittedBlock;
+  private volatile List<BlockId> uncommitted = List.of();
 
   /**
    * What the audit works with; all of it stays the caller's.
@@ -78,7 +78,12 @@ public final class StoreAudit {
    * was none.
    */
   public long uncommittedBlock() {
-    return uncommittedBlock;
+    return uncommitted.stream().mapToLong(BlockId::value).findFirst().orElse(0);
+  }
+
+  /** All such blocks. */
+  public List<BlockId> uncommitted() {
+    return uncommitted;
   }
 
   /** Does a bounded part of what is due; called about once a second, which paces a walk. */
@@ -168,10 +173,9 @@ public final class StoreAudit {
     try (RepairSnapshot state = RepairSnapshot.of(parts.state().snapshot())) {
       UnlistedBlocks.Found found = search.check(state);
       if (inputs.caughtUp() && state.level() >= Level.SELF_HEALING) {
-        uncommittedBlock =
-            found.uncommitted().isEmpty() ? 0 : found.uncommitted().getFirst().value();
+        uncommitted = found.uncommitted();
         // An uncommitted block turns into garbage when its grant ends, which nothing announces.
-        isUnsettled = uncommittedBlock != 0 || !found.strays().isEmpty();
+        isUnsettled = !uncommitted.isEmpty() || !found.strays().isEmpty();
         if (unlisted.isEmpty()) { // or the end of a busy deletion queue would never be reached
           unlisted.addAll(found.strays());
           newestReclaim = state.newestReclaim(parts.self());

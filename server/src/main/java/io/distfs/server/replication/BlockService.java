@@ -59,6 +59,9 @@ public final class BlockService {
    */
   static final long IDLE_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
 
+  /** A drain waits for uploads, and their writers can turn to other servers. */
+  private static final long DRAINING_IDLE_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
+
   /**
    * A vectored read stops then: on a busy hard disk its seeks would outlast the client's timeout.
    */
@@ -379,9 +382,10 @@ public final class BlockService {
   /** Gives up blocks whose writer is gone; called about once a second. */
   public void giveUpIdle() {
     long now = nanoClock.getAsLong();
+    long idleNanosMax = draining.getAsBoolean() ? DRAINING_IDLE_NANOS_MAX : IDLE_NANOS_MAX;
     incoming.forEach(
         (id, block) -> {
-          if (block.isIdle(now, IDLE_NANOS_MAX) && incoming.remove(id, block)) {
+          if (block.isIdle(now, idleNanosMax) && incoming.remove(id, block)) {
             block.giveUp(
                 new FsException(Errno.ETIMEDOUT, "no further chunk of block " + id + " arrived"));
           }

@@ -15,7 +15,9 @@ import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.SnapshotInfo;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.maintenance.Activity;
+import io.distfs.shared.message.AwaitedMount;
 import io.distfs.shared.message.Command;
+import io.distfs.shared.message.FeatureLevel;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.setting.Setting;
 import io.distfs.shared.setting.SettingsOwner;
@@ -101,23 +103,16 @@ public final class SnapshotScheduler implements Task {
 
   /** Returns the last failure, if any; one directory's does not hold up the others. */
   private @Nullable String round(Instant now) {
-    boolean flushed = false;
+    List<AwaitedMount> unflushed = null;
     String reason = null;
     for (InodeId directory : scheduled()) {
       try {
         if (retention(directory, now).filter(Retention::isDue).isPresent()) {
-          if (!flushed) {
-            cancellation
-                .await(commands.flushMounts())
-                .forEach(
-                    mount ->
-                        LOG.info(
-                            "scheduled snapshots may lack the latest changes of unresponsive session {}",
-                            mount.session()));
-            flushed = true;
+          if (unflushed == null) {
+            unflushed = flushMounts();
           }
           prune(directory, now); // at the limit of snapshots, a lowered count has to make room
-          commit(new Mutation.TakeSnapshot(directory, Retention.nameAt(now)));
+          commit(new Mutation.TakeSnapshot(directory, Retention.nameAt(now), unflushed));
         }
         prune(directory, now);
       } catch (FsException e) {
@@ -125,6 +120,17 @@ public final class SnapshotScheduler implements Task {
       }
     }
     return reason;
+  }
+
+  /** Returns the unflushed mounts, as far as a snapshot can record them. */
+  private List<AwaitedMount> flushMounts() {
+    List<AwaitedMount> unflushed = cancellation.await(commands.flushMounts());
+    unflushed.forEach(
+        mount ->
+            LOG.info(
+                "scheduled snapshots may lack the latest changes of unresponsive session {}",
+                mount.session()));
+    return state.level() >= FeatureLevel.SCALE ? unflushed : List.of();
   }
 
   private void prune(InodeId directory, Instant now) {

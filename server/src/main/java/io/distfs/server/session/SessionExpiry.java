@@ -7,6 +7,7 @@ import io.distfs.rules.row.MetaStore;
 import io.distfs.rules.row.SessionIdentity;
 import io.distfs.rules.row.SessionTerm;
 import io.distfs.server.lease.LeaseTable;
+import io.distfs.server.lease.LeaseTimes;
 import io.distfs.server.metadata.Leases;
 import io.distfs.server.metadata.MetadataContext;
 import io.distfs.server.metadata.MetadataState;
@@ -59,6 +60,7 @@ public final class SessionExpiry {
   private final LongSupplier nanoClock;
   private final Supplier<Timestamp> clock;
   private final long configuredTimeoutNanos;
+  private final long lapseNanos;
   private final SessionWatch watch;
   private final Leases leases;
   private final SystemCommands commands;
@@ -84,6 +86,7 @@ public final class SessionExpiry {
     this.nanoClock = context.nanoClock();
     this.clock = context.clock();
     this.configuredTimeoutNanos = context.session().toNanos();
+    this.lapseNanos = LeaseTimes.of(context.session()).lapseNanos();
     this.watch = parts.watch();
     this.leases = parts.leases();
     this.commands = parts.commands();
@@ -98,7 +101,12 @@ public final class SessionExpiry {
     leadsSinceNanos = nanoClock.getAsLong();
     expiredNanos = leadsSinceNanos; // the previous leader may just have ended a session
     try (MetaStore.Snapshot snapshot = state.snapshot()) {
-      watch.restart(new StateFacts(snapshot).staleSessions().keySet());
+      StateFacts facts = new StateFacts(snapshot);
+      watch.restart(facts.staleSessions().keySet());
+      facts.sessions().stream()
+          .map(SessionIdentity::session)
+          .filter(facts::hasExpiredLeases)
+          .forEach(session -> watch.backdate(session, leadsSinceNanos - timeoutNanos() / 2));
     }
   }
 
@@ -148,12 +156,23 @@ public final class SessionExpiry {
       Set<SessionId> evicted = watch.evicted();
       evicted.forEach(session -> end(session, "it was evicted"));
       for (SessionId session : overdue) {
-        boolean canResume = facts.takesLeases(session) || stale.containsKey(session);
+        boolean canResume =
+            facts.takesLeases(session)
+                || facts.hasExpiredLeases(session)
+                || stale.containsKey(session);
         if (!canResume || state.level() < Level.STALE_SESSIONS) {
           end(session, "no keep-alive for " + TimeUnit.NANOSECONDS.toSeconds(timeoutNanos) + " s");
         } else if (!contended.contains(session) && !evicted.contains(session)) {
           markStale(session, timeoutNanos);
         }
+      }
+      if (state.level() >= Level.SCALE) {
+        long silentNanosMin = Math.max(timeoutNanos / 2, lapseNanos);
+        alive.stream()
+            .filter(session -> watch.silentNanos(session, nowNanos) > silentNanosMin)
+            .filter(facts::takesLeases)
+            .forEach(session -> watch.beginLeaseExpiry(session, nowNanos, silentNanosMin));
+        watch.expiring().forEach(this::expireLeases);
       }
       // A stale mount may have been waiting for the servers to come back.
       if (!stale.isEmpty() && nowNanos - leadsSinceNanos > timeoutNanos) {
@@ -227,6 +246,10 @@ public final class SessionExpiry {
     if (watch.evict(session)) {
       LOG.warn("evicting read-only session {}: it keeps removed files from being freed", session);
     }
+  }
+
+  private void expireLeases(SessionId session) {
+    propose(new Mutation.ExpireLeases(session), () -> watch.endLeaseExpiry(session));
   }
 
   private void markStale(SessionId session, long timeoutNanos) {

@@ -16,9 +16,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When the leader last heard of each session. The leader's memory: a new leader knows nothing and
- * gives every session that is not stale its full time again. Thread-safe; bounded by the number of
- * sessions alive.
+ * When the leader last heard of each session. The leader's memory: a new leader gives every session
+ * that is not stale its full time again, or half of it if its leases have expired. Thread-safe;
+ * bounded by the number of sessions alive.
  *
  * <pre>
  *   active -- timeout --> given up -- MarkStale is applied --> stale -- revoke --> revoked
@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  *     +------------------------- heard --------------------------+
  * </pre>
  *
- * <p>Keep-alives are refused while a session is given up or revoked: a command about it is in
- * flight.
+ * <p>Keep-alives are refused while a session is given up or revoked, or its leases are expiring: a
+ * command about it is in flight.
  */
 public final class SessionWatch {
   private final ReentrantLock lock = Scheduler.current().newLock();
@@ -41,6 +41,9 @@ public final class SessionWatch {
 
   @GuardedBy("lock")
   private final Set<SessionId> revoked = new HashSet<>();
+
+  @GuardedBy("lock")
+  private final Set<SessionId> expiring = new HashSet<>();
 
   /** Refused from now on, so that they time out. */
   @GuardedBy("lock")
@@ -76,7 +79,10 @@ public final class SessionWatch {
   boolean heard(SessionId session, long nowNanos) {
     lock.lock();
     try {
-      if (givenUp.contains(session) || revoked.contains(session) || evicted.contains(session)) {
+      if (givenUp.contains(session)
+          || revoked.contains(session)
+          || evicted.contains(session)
+          || expiring.contains(session)) {
         return false;
       }
       stale.remove(session);
@@ -108,6 +114,7 @@ public final class SessionWatch {
       givenUp.clear();
       revoked.clear();
       evicted.clear();
+      expiring.clear();
       stale.clear();
       stale.addAll(staleBefore);
     } finally {
@@ -129,6 +136,7 @@ public final class SessionWatch {
       givenUp.retainAll(alive);
       revoked.retainAll(alive);
       evicted.retainAll(alive);
+      expiring.retainAll(alive);
       for (SessionId session : alive) {
         long heard = heardNanos.computeIfAbsent(session, ignored -> nowNanos);
         if (givenUp.contains(session)
@@ -140,6 +148,51 @@ public final class SessionWatch {
       }
       givenUp.addAll(overdue);
       return overdue;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Counts a session's time from that moment, unless this leader has heard of it. */
+  void backdate(SessionId session, long sinceNanos) {
+    lock.lock();
+    try {
+      heardNanos.putIfAbsent(session, sinceNanos);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /**
+   * If a session is still silent for that long, its keep-alives are refused until {@link
+   * #endLeaseExpiry}: the next leader would not know of a lease that was granted meanwhile.
+   */
+  void beginLeaseExpiry(SessionId session, long nowNanos, long nanosMin) {
+    lock.lock();
+    try {
+      if (silentNanos(session, nowNanos) > nanosMin) {
+        expiring.add(session);
+      }
+
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  List<SessionId> expiring() {
+    lock.lock();
+    try {
+      return List.copyOf(expiring);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** The replicated state says that the session has no leases. */
+  void endLeaseExpiry(SessionId session) {
+    lock.lock();
+    try {
+      expiring.remove(session);
     } finally {
       lock.unlock();
     }

@@ -25,9 +25,9 @@ class FlushBarrierTest {
   private static final SessionId READER = new SessionId(2);
   private static final long LIMIT = Duration.ofSeconds(10).toNanos();
 
-  private final Leases leases = new Leases(() -> 0);
   private final Set<SessionId> stale = new HashSet<>();
-  private final FlushBarrier barrier = new FlushBarrier(leases, stale::contains);
+  private final Leases leases = new Leases(() -> 0, stale::contains);
+  private final FlushBarrier barrier = new FlushBarrier(leases);
   private final LeaseTable table =
       new LeaseTable(1, 0, List.of(), LeaseTimes.of(Duration.ofSeconds(20)), 0);
 

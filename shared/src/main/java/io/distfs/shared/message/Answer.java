@@ -148,6 +148,23 @@ public sealed interface Answer {
     public static final Savings NONE = new Savings(0, 0, 0);
   }
 
+  /** A page of snapshots that may lack changes, in the order of their numbers. */
+  record IncompleteSnapshots(List<Entry> page) implements Answer {
+    /** Each entry can have 8 KiB of names. */
+    public static final int PAGE_MAX = 64;
+
+    public IncompleteSnapshots {
+      page = List.copyOf(page);
+    }
+
+    /** The mounts that had not flushed when a snapshot was taken. */
+    public record Entry(long snapshot, List<AwaitedMount> unflushed) {
+      public Entry {
+        unflushed = List.copyOf(unflushed);
+      }
+    }
+  }
+
   /**
    * Snapshots, and the background work on them in the whole filesystem.
    *

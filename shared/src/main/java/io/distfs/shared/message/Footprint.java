@@ -179,6 +179,7 @@ public record Footprint(
           Mutation.RaiseLevel _ ->
           noInodes(MutationKind.MAINTENANCE);
       case Mutation.Trash trash -> ofTrash(trash.change());
+      case Mutation.Heal(HealingChange.MoveUploads _) -> noInodes(MutationKind.MOVE_UPLOADS);
       case Mutation.Heal _ -> noInodes(MutationKind.HEALING);
       case Mutation.Pack pack -> packing(pack);
       case Mutation.Storage _ -> noInodes(MutationKind.STORAGE);
@@ -203,6 +204,7 @@ public record Footprint(
       case Mutation.Members members -> noInodes(kindOf(members.change()));
       case Mutation.TakeLeases _ -> noInodes(MutationKind.TAKE_LEASES);
       case Mutation.RaiseOrphanFloor _ -> noInodes(MutationKind.ORPHAN_FLOOR);
+      case Mutation.ExpireLeases _ -> noInodes(MutationKind.EXPIRE_LEASES);
       case Mutation.LateDelivery _ -> noInodes(MutationKind.LATE_DELIVERY);
       case Mutation.MarkStale _ -> noInodes(MutationKind.MARK_STALE);
       case Mutation.ResumeSession _ -> noInodes(MutationKind.RESUME_SESSION);

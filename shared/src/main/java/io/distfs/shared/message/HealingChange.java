@@ -2,6 +2,7 @@ package io.distfs.shared.message;
 
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.id.SessionId;
 import java.util.List;
 
 /** A change that the leader commits to repair, move or trim replicas. Internal. Immutable. */
@@ -28,6 +29,27 @@ public sealed interface HealingChange {
     public ReplicaUpdate {
       verified = List.copyOf(verified);
       dropped = List.copyOf(dropped);
+    }
+  }
+
+  /**
+   * Records other servers for uncommitted blocks, and has a draining server delete its replicas.
+   *
+   * @param epoch of the map before the copies were made; EAGAIN if it has changed
+   */
+  record MoveUploads(ServerId from, long epoch, List<Upload> uploads) implements HealingChange {
+    /** Greatest number of blocks in one command. */
+    public static final int BLOCKS_MAX = 8;
+
+    public MoveUploads {
+      uploads = List.copyOf(uploads);
+    }
+  }
+
+  /** A block in a session's open grant, with the servers that have confirmed a durable replica. */
+  record Upload(SessionId session, BlockId block, List<ServerId> servers) {
+    public Upload {
+      servers = List.copyOf(servers);
     }
   }
 

@@ -554,8 +554,19 @@ public sealed interface Mutation {
    * EMLINK beyond {@link SnapshotInfo#COUNT_MAX}, EBUSY until {@link IndexLinks} is done.
    *
    * @param name null for a temporary snapshot, which is not listed and ends with its session
+   * @param unflushed the mounts whose latest changes it may lack; from feature level 16
    */
-  record TakeSnapshot(InodeId directory, @Nullable FileName name) implements Mutation {}
+  record TakeSnapshot(InodeId directory, @Nullable FileName name, List<AwaitedMount> unflushed)
+      implements Mutation {
+    public TakeSnapshot {
+      unflushed = List.copyOf(unflushed);
+    }
+
+    /** One that records no missing mount. */
+    public TakeSnapshot(InodeId directory, @Nullable FileName name) {
+      this(directory, name, List.of());
+    }
+  }
 
   /** Hides a snapshot and queues it for purging: {@link Result.Granted} with its number. ENOENT. */
   record DeleteSnapshot(InodeId directory, FileName name) implements Mutation {}
@@ -628,6 +639,13 @@ public sealed interface Mutation {
    * @param clean the session has released the write leases of its commands up to this sequence
    */
   record MarkStale(SessionId session, long clean) implements Mutation {}
+
+  /**
+   * Records that a session has been unresponsive for half its timeout, and that its read leases
+   * have expired, so that the next leader does not wait for both again. {@link TakeLeases} undoes
+   * it.
+   */
+  record ExpireLeases(SessionId session) implements Mutation {}
 
   /**
    * Internal: the leader tracks which sessions have read what a stale session may have dirty.

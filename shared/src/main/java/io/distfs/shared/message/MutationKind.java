@@ -56,6 +56,7 @@ public enum MutationKind {
       FeatureLevel.DATA_SERVICES, LEADER, ALONE, ORDERED, RETRY, DENY, "snapshot upkeep"),
   PLACE_BLOCKS(FeatureLevel.PLACE_BLOCKS, LEADER, ALONE, ORDERED, RETRY, DENY, "replica placement"),
   HEALING(FeatureLevel.SELF_HEALING, LEADER, ALONE, ORDERED, RETRY, DENY, "healing"),
+  MOVE_UPLOADS(FeatureLevel.SCALE, LEADER, ALONE, ORDERED, RETRY, DENY, "healing"),
   REPACK(FeatureLevel.SELF_HEALING, LEADER, ALONE, ORDERED, RETRY, DENY, "compaction"),
   PACK(FeatureLevel.RESILIENCE, LEADER, ALONE, ORDERED, RETRY, DENY, "packing"),
   STORAGE(FeatureLevel.RESILIENCE, LEADER, ALONE, ORDERED, RETRY, DENY, "storage classes"),
@@ -78,6 +79,7 @@ public enum MutationKind {
   MEMBERSHIP(FeatureLevel.JOINING, LEADER, ALONE, ORDERED, RETRY, DENY, "membership"),
   ORPHAN_FLOOR(FeatureLevel.SCALE, LEADER, ALONE, ORDERED, RETRY, DENY, "open files"),
   LATE_DELIVERY(FeatureLevel.SCALE, LEADER, ALONE, ORDERED, RETRY, DENY, "leases"),
+  EXPIRE_LEASES(FeatureLevel.SCALE, LEADER, ALONE, ORDERED, RETRY, DENY, "leases"),
   TAKE_LEASES(FeatureLevel.LEASES, LEADER, ALONE, ORDERED, RETRY, DENY, "leases"),
   MARK_STALE(FeatureLevel.STALE_SESSIONS, LEADER, ALONE, ORDERED, RETRY, DENY, "leases");
 

@@ -200,6 +200,9 @@ public sealed interface Query {
    */
   record ListSnapshots(InodeId directory, boolean recursive, long after) implements Query {}
 
+  /** The named snapshots with greater numbers that may lack a mount's changes. */
+  record ListIncompleteSnapshots(long after) implements Query {}
+
   /**
    * {@link Answer.Usage} with the inode's own usage, and statistics limited by the quotas above it.
    * An unknown inode has neither. Takes no lease and waits for no flush.

@@ -56,6 +56,7 @@ public record QueryFootprint(List<InodeId> inodes, Leasing leasing) {
       case Query.GetInlineData get -> one(get.inode(), Leasing.NONE);
       case Query.FindLock find -> one(find.inode(), Leasing.NONE);
       case Query.ListSnapshots _,
+          Query.ListIncompleteSnapshots _,
           Query.GetUsage _,
           Query.ListQuotas _,
           Query.ListLimits _,
@@ -127,6 +128,7 @@ public record QueryFootprint(List<InodeId> inodes, Leasing leasing) {
           Answer.Names _,
           Answer.Map _,
           Answer.Snapshots _,
+          Answer.IncompleteSnapshots _,
           Answer.Usage _,
           Answer.Limits _,
           Answer.Trash _,

@@ -9,6 +9,7 @@ import io.distfs.shared.message.BlockAbandon;
 import io.distfs.shared.message.BlockCopy;
 import io.distfs.shared.message.BlockLocate;
 import io.distfs.shared.message.BlockRead;
+import io.distfs.shared.message.HealingChange;
 import io.distfs.shared.message.LostCopies;
 import io.distfs.shared.message.VectorRead;
 import io.distfs.shared.wire.BlockCodec;
@@ -68,6 +69,12 @@ public final class BlockRpcs {
       new Rpc<>(
           MessageKind.STRAY_REPLICAS,
           new WireCodec<>(CopyCodec::encode, CopyCodec::decodeLost),
+          WireCodec.EMPTY);
+
+  public static final Rpc<HealingChange.MoveUploads, Empty> UPLOADS_MOVED =
+      new Rpc<>(
+          MessageKind.UPLOADS_MOVED,
+          new WireCodec<>(CopyCodec::encodeUploads, CopyCodec::decodeUploads),
           WireCodec.EMPTY);
 
   public static final Rpc<BlockMove, BlockInfo> BLOCK_MOVE =

@@ -58,6 +58,8 @@ public enum MessageKind {
   PROGRESS(31, Senders.LOCAL, ReadOnly.DENY, Throttle.NONE, Route.TRANSPORT),
   /** A server tells the leader of replicas that it holds and their rows do not list. */
   STRAY_REPLICAS(26, Senders.SERVERS, ReadOnly.DENY, Throttle.NONE, Route.DIRECT),
+  /** A draining server tells the leader where it has copied uncommitted blocks. */
+  UPLOADS_MOVED(28, Senders.SERVERS, ReadOnly.DENY, Throttle.NONE, Route.DIRECT),
   /** A {@code ServerRequest}: on the admin socket, and from there to the leader. */
   SERVER_ADMIN(27, Senders.SERVERS, ReadOnly.DENY, Throttle.NONE, Route.ADMIN_TO_LEADER),
   /** As {@link #KEEP_ALIVE}, of a session that has leases. */

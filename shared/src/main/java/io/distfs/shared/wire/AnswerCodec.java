@@ -24,6 +24,7 @@ public final class AnswerCodec {
   private static final int SAVINGS = 20;
   private static final int LOCK = 16;
   private static final int SNAPSHOTS = 30;
+  private static final int INCOMPLETE_SNAPSHOTS = 31;
   private static final int ROOM = 13;
   private static final int LISTINGS = 17;
   private static final int MAPS = 70;
@@ -75,6 +76,7 @@ public final class AnswerCodec {
       case Answer.Usage usage -> UsageCodec.write(writer, usage);
       case Answer.Settings found -> SettingsCodec.write(writer, found.settings());
       case Answer.Orphans orphans -> AnswerFields.write(writer, orphans);
+      case Answer.IncompleteSnapshots snapshots -> SnapshotCodec.write(writer, snapshots);
       case Answer.Snapshots snapshots -> SnapshotCodec.write(writer, snapshots);
       case Answer.Lock lock -> LockCodec.writeOrNull(writer, lock.holder());
     }
@@ -105,6 +107,7 @@ public final class AnswerCodec {
       case USAGE -> UsageCodec.read(reader);
       case SETTINGS -> new Answer.Settings(SettingsCodec.readEffective(reader));
       case ORPHANS -> AnswerFields.readOrphans(reader);
+      case INCOMPLETE_SNAPSHOTS -> SnapshotCodec.readIncomplete(reader);
       case SNAPSHOTS -> SnapshotCodec.readSnapshots(reader);
       case LOCK -> new Answer.Lock(LockCodec.readOrNull(reader));
       default -> throw reader.unknown("answer", tag);
@@ -132,6 +135,7 @@ public final class AnswerCodec {
       case Answer.Usage _ -> USAGE;
       case Answer.Settings _ -> SETTINGS;
       case Answer.Orphans _ -> ORPHANS;
+      case Answer.IncompleteSnapshots _ -> INCOMPLETE_SNAPSHOTS;
       case Answer.Snapshots _ -> SNAPSHOTS;
       case Answer.Lock _ -> LOCK;
     };

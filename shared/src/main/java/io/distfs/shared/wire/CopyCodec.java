@@ -4,6 +4,7 @@ import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.BlockCopy;
+import io.distfs.shared.message.HealingChange;
 import io.distfs.shared.message.LostCopies;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.RepairStatus;
@@ -72,6 +73,42 @@ public final class CopyCodec {
     } catch (IllegalArgumentException e) {
       throw reader.invalid("want lost copies", e);
     }
+  }
+
+  /** Moved uploads as a message. */
+  public static ByteBuffer encodeUploads(HealingChange.MoveUploads move) {
+    return Decoding.encode(move, CopyCodec::writeUploads);
+  }
+
+  /** The moved uploads of a message; EBADMSG. */
+  public static HealingChange.MoveUploads decodeUploads(ByteBuffer bytes) {
+    return Decoding.decode("moved uploads", bytes, CopyCodec::readUploads);
+  }
+
+  static void writeUploads(WireWriter writer, HealingChange.MoveUploads move) {
+    IdCodec.write(writer, move.from());
+    writer.u63("epoch", move.epoch());
+    writer.count8("uploads", move.uploads().size(), HealingChange.MoveUploads.BLOCKS_MAX);
+    for (HealingChange.Upload upload : move.uploads()) {
+      IdCodec.write(writer, upload.session());
+      IdCodec.write(writer, upload.block());
+      IdCodec.writeServers(writer, upload.servers(), BlockInfo.REPLICAS_MAX);
+    }
+  }
+
+  static HealingChange.MoveUploads readUploads(WireReader reader) {
+    ServerId from = IdCodec.readServer(reader);
+    long epoch = reader.u63("epoch");
+    int count = reader.count8("uploads", HealingChange.MoveUploads.BLOCKS_MAX, 2 * Long.BYTES);
+    return new HealingChange.MoveUploads(
+        from, epoch, Decoding.readAll(reader, count, CopyCodec::readUpload));
+  }
+
+  private static HealingChange.Upload readUpload(WireReader reader) {
+    return new HealingChange.Upload(
+        IdCodec.readSession(reader),
+        IdCodec.readBlock(reader),
+        IdCodec.readServers(reader, BlockInfo.REPLICAS_MAX));
   }
 
   static void write(WireWriter writer, Mutation.PlaceBlocks place) {

@@ -20,6 +20,7 @@ final class HealingCodec {
   private static final int SET_PLACEMENT = 6;
   private static final int LEAVE = 7;
   private static final int RETIRE = 8;
+  private static final int MOVE_UPLOADS = 9;
 
   private static final int UPDATE_BYTES_MIN = 2 * Long.BYTES + 2;
   private static final int STATUS_BYTES = Short.BYTES + 2;
@@ -58,6 +59,10 @@ final class HealingCodec {
         writeHead(writer, LEAVE, leave.server());
         writer.u63("epoch", leave.epoch());
       }
+      case HealingChange.MoveUploads move -> {
+        writer.u8(MOVE_UPLOADS);
+        CopyCodec.writeUploads(writer, move);
+      }
       case HealingChange.Retire retire -> writeHead(writer, RETIRE, retire.server());
     }
   }
@@ -86,6 +91,7 @@ final class HealingCodec {
           new HealingChange.SetPlacement(
               IdCodec.readServer(reader), reader.u16(), reader.text("domain"));
       case LEAVE -> new HealingChange.Leave(IdCodec.readServer(reader), reader.u63("epoch"));
+      case MOVE_UPLOADS -> CopyCodec.readUploads(reader);
       case RETIRE -> new HealingChange.Retire(IdCodec.readServer(reader));
       default -> throw reader.unknown("healing change", tag);
     };

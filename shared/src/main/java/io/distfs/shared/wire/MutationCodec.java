@@ -28,6 +28,8 @@ public final class MutationCodec {
   private static final int RECLAIM_DONE = 19;
   private static final int RAISE_ORPHAN_FLOOR = 78;
   private static final int LATE_DELIVERY = 79;
+  private static final int EXPIRE_LEASES = 82;
+  private static final int TAKE_INCOMPLETE_SNAPSHOT = 83;
   private static final int APPEND_DATA = 30;
   private static final int SET_LOCK = 40;
   private static final int UNLOCK_OWNER = 41;
@@ -139,6 +141,7 @@ public final class MutationCodec {
       case Mutation.TakeLeases take -> IdCodec.write(writer, take.session());
       case Mutation.RaiseOrphanFloor floor -> writer.u63("orphan sequence", floor.orphanSequence());
       case Mutation.LateDelivery late -> SessionMutationCodec.write(writer, late);
+      case Mutation.ExpireLeases expire -> IdCodec.write(writer, expire.session());
       case Mutation.MarkStale mark -> SessionMutationCodec.write(writer, mark);
       case Mutation.CountUsage _ -> {}
       case Mutation.ResumeSession resume -> writer.uuid(resume.nonce());
@@ -209,6 +212,7 @@ public final class MutationCodec {
       case DROP_PRIVILEGES_BY -> InodeMutationCodec.readDropPrivilegesBy(reader);
       case NOTE_READS -> InodeMutationCodec.readNoteReads(reader);
       case NO_ROOM -> new Mutation.NoRoom();
+      case TAKE_INCOMPLETE_SNAPSHOT -> SnapshotCodec.readIncompleteTake(reader);
       case TAKE_SNAPSHOT -> SnapshotCodec.readTake(reader);
       case DELETE_SNAPSHOT -> SnapshotCodec.readDelete(reader);
       case PURGE_SNAPSHOTS -> new Mutation.PurgeSnapshots();
@@ -232,6 +236,7 @@ public final class MutationCodec {
       case TAKE_LEASES -> new Mutation.TakeLeases(IdCodec.readSession(reader));
       case RAISE_ORPHAN_FLOOR -> new Mutation.RaiseOrphanFloor(reader.u63("orphan sequence"));
       case LATE_DELIVERY -> SessionMutationCodec.readLateDelivery(reader);
+      case EXPIRE_LEASES -> new Mutation.ExpireLeases(IdCodec.readSession(reader));
       case MARK_STALE -> SessionMutationCodec.readMarkStale(reader);
       case COUNT_USAGE -> new Mutation.CountUsage();
       case MEMBERS -> new Mutation.Members(MemberCodec.readChange(reader));
@@ -277,7 +282,8 @@ public final class MutationCodec {
       case Mutation.SetLock _ -> SET_LOCK;
       case Mutation.UnlockOwner _ -> UNLOCK_OWNER;
       case Mutation.Delegation _ -> DELEGATION;
-      case Mutation.TakeSnapshot _ -> TAKE_SNAPSHOT;
+      case Mutation.TakeSnapshot take ->
+          take.unflushed().isEmpty() ? TAKE_SNAPSHOT : TAKE_INCOMPLETE_SNAPSHOT;
       case Mutation.DeleteSnapshot _ -> DELETE_SNAPSHOT;
       case Mutation.PurgeSnapshots _ -> PURGE_SNAPSHOTS;
       case Mutation.IndexLinks _ -> INDEX_LINKS;
@@ -303,6 +309,7 @@ public final class MutationCodec {
       case Mutation.TakeLeases _ -> TAKE_LEASES;
       case Mutation.RaiseOrphanFloor _ -> RAISE_ORPHAN_FLOOR;
       case Mutation.LateDelivery _ -> LATE_DELIVERY;
+      case Mutation.ExpireLeases _ -> EXPIRE_LEASES;
       case Mutation.MarkStale _ -> MARK_STALE;
       case Mutation.CountUsage _ -> COUNT_USAGE;
       case Mutation.Together _ -> TOGETHER;

@@ -34,6 +34,7 @@ public final class QueryCodec {
   private static final int LIST_LOST_FILES = 80;
   private static final int FIND_LOCK = 20;
   private static final int LIST_SNAPSHOTS = 30;
+  private static final int LIST_INCOMPLETE_SNAPSHOTS = 31;
   private static final int ROOM_FOR = 15;
   private static final int READ_DIRECTORIES = 21;
   private static final int AFTER_NEXT_CHANGE = 22;
@@ -148,6 +149,10 @@ public final class QueryCodec {
       case Query.GetSettings get -> inode(writer, GET_SETTINGS, get.inode());
       case Query.GetInlineData get -> inode(writer, GET_INLINE_DATA, get.inode());
       case Query.GetPath get -> inode(writer, GET_PATH, get.inode());
+      case Query.ListIncompleteSnapshots list -> {
+        writer.u8(LIST_INCOMPLETE_SNAPSHOTS);
+        writer.u63("snapshot", list.after());
+      }
       case Query.ListSnapshots list -> {
         writer.u8(LIST_SNAPSHOTS);
         SnapshotCodec.write(writer, list);
@@ -205,6 +210,7 @@ public final class QueryCodec {
       case GET_SETTINGS -> new Query.GetSettings(IdCodec.readInode(reader));
       case GET_INLINE_DATA -> new Query.GetInlineData(IdCodec.readInode(reader));
       case GET_PATH -> new Query.GetPath(IdCodec.readInode(reader));
+      case LIST_INCOMPLETE_SNAPSHOTS -> new Query.ListIncompleteSnapshots(reader.u63("snapshot"));
       case LIST_SNAPSHOTS -> SnapshotCodec.readList(reader);
       case FIND_LOCK ->
           new Query.FindLock(

@@ -2,8 +2,10 @@ package io.distfs.shared.wire;
 
 import io.distfs.shared.fs.SnapshotInfo;
 import io.distfs.shared.message.Answer;
+import io.distfs.shared.message.AwaitedMount;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Query;
+import java.util.List;
 
 /** Bytes of the messages about snapshots. Stateless. */
 final class SnapshotCodec {
@@ -17,6 +19,9 @@ final class SnapshotCodec {
     writer.flag(take.name() != null);
     if (take.name() != null) {
       BytesCodec.write(writer, take.name());
+    }
+    if (!take.unflushed().isEmpty()) {
+      LeaseCodec.writeAwaited(writer, take.unflushed());
     }
   }
 
@@ -42,6 +47,34 @@ final class SnapshotCodec {
     }
     writer.u31("deleted snapshots", snapshots.deleting(), Integer.MAX_VALUE);
     writer.u8(snapshots.indexedPercent());
+  }
+
+  static void write(WireWriter writer, Answer.IncompleteSnapshots snapshots) {
+    writer.count8("snapshots", snapshots.page().size(), Answer.IncompleteSnapshots.PAGE_MAX);
+    for (Answer.IncompleteSnapshots.Entry entry : snapshots.page()) {
+      writer.u63("snapshot", entry.snapshot());
+      LeaseCodec.writeAwaited(writer, entry.unflushed());
+    }
+  }
+
+  static Answer.IncompleteSnapshots readIncomplete(WireReader reader) {
+    int count = reader.count8("snapshots", Answer.IncompleteSnapshots.PAGE_MAX, Long.BYTES + 1);
+    return new Answer.IncompleteSnapshots(
+        Decoding.readAll(
+            reader,
+            count,
+            in ->
+                new Answer.IncompleteSnapshots.Entry(
+                    in.u63("snapshot"), LeaseCodec.readAwaited(in))));
+  }
+
+  static Mutation.TakeSnapshot readIncompleteTake(WireReader reader) {
+    Mutation.TakeSnapshot take = readTake(reader);
+    List<AwaitedMount> unflushed = LeaseCodec.readAwaited(reader);
+    if (unflushed.isEmpty()) { // it would pass the check of the feature level
+      throw reader.unknown("number of unflushed mounts", 0);
+    }
+    return new Mutation.TakeSnapshot(take.directory(), take.name(), unflushed);
   }
 
   static Mutation.TakeSnapshot readTake(WireReader reader) {

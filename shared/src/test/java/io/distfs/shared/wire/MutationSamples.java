@@ -31,9 +31,11 @@ import io.distfs.shared.id.SessionId;
 import io.distfs.shared.key.KeyId;
 import io.distfs.shared.key.Token;
 import io.distfs.shared.message.AccessChange;
+import io.distfs.shared.message.AwaitedMount;
 import io.distfs.shared.message.BlockMerge;
 import io.distfs.shared.message.DelegationChange;
 import io.distfs.shared.message.Footprint;
+import io.distfs.shared.message.HealingChange;
 import io.distfs.shared.message.InodeVersion;
 import io.distfs.shared.message.IssuedToken;
 import io.distfs.shared.message.MemberChange;
@@ -270,6 +272,22 @@ public final class MutationSamples {
             Mutation.LateDelivery.Step.READ,
             new SessionId(6),
             List.of(SessionId.SYSTEM, new SessionId(7))));
+    all.put("expire-leases", new Mutation.ExpireLeases(new SessionId(6)));
+    all.put(
+        "take-incomplete-snapshot",
+        new Mutation.TakeSnapshot(
+            InodeId.ROOT,
+            NAME,
+            List.of(new AwaitedMount(new SessionId(6), ByteString.of("host:/mnt"), 21_000))));
+    all.put(
+        "move-uploads",
+        new Mutation.Heal(
+            new HealingChange.MoveUploads(
+                new ServerId(1),
+                4,
+                List.of(
+                    new HealingChange.Upload(
+                        new SessionId(6), new BlockId(9), List.of(new ServerId(2)))))));
     all.put("mark-stale", new Mutation.MarkStale(new SessionId(6), 9));
     all.put(
         "together",

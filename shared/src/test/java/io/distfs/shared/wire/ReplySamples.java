@@ -27,6 +27,7 @@ import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Answer;
+import io.distfs.shared.message.AwaitedMount;
 import io.distfs.shared.message.HeldLock;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Query;
@@ -90,6 +91,7 @@ final class ReplySamples {
     all.put(
         "changed-directories",
         new Query.ChangedDirectories(new InodeId(34), new InodeId(35), ByteString.EMPTY));
+    all.put("list-incomplete-snapshots", new Query.ListIncompleteSnapshots(7));
     all.put("list-snapshots", new Query.ListSnapshots(DIRECTORY_ID, true, 7));
     all.put("read-directory", new Query.ReadDirectory(DIRECTORY_ID, 16, 1024, true));
     all.put("read-directories", new Query.ReadDirectories(List.of(DIRECTORY_ID, InodeId.ROOT)));
@@ -158,6 +160,14 @@ final class ReplySamples {
         "snapshots",
         new Answer.Snapshots(
             List.of(new SnapshotInfo(8, DIRECTORY_ID, NAME, new Timestamp(5, 6), 4096)), 2, 100));
+    all.put(
+        "incomplete-snapshots",
+        new Answer.IncompleteSnapshots(
+            List.of(
+                new Answer.IncompleteSnapshots.Entry(
+                    8,
+                    List.of(
+                        new AwaitedMount(new SessionId(6), ByteString.of("host:/mnt"), 21_000))))));
     all.put("chain", new Answer.Chain(List.of(DIRECTORY), Errno.ENOENT, List.of(full)));
     all.put("node", new Answer.Node(FILE));
     all.put("node-bare", new Answer.Node(BARE_FILE));

@@ -63,7 +63,7 @@ public enum LeaseBug {
     return switch (this) {
       case NOFLUSH -> List.of(edit(service, "rounds > 0 &&", "false &&"));
       case ONCE -> List.of(edit(service, "steps + 1", "1"));
-      case NOGIVE -> List.of(edit(table, "|| writers.other(by, one.inode()) != null", ""));
+      case NOGIVE -> List.of(edit(table, "writers.other(by, one.inode()) != null", "false"));
       case NOREAD ->
           List.of(
               edit(

@@ -170,9 +170,7 @@ final class Commands {
         () -> {
           JobProgress progress = poll(job);
           last.set(progress);
-          if (progress.detail().contains("'distfs mounts evict' if it is gone")) {
-            cluster.witness.facts().staleSessions().keySet().forEach(this::evict);
-          }
+
           return progress.state() == JobProgress.State.RUNNING
               ? operation + ": " + progress.detail()
               : null;
