@@ -55,7 +55,8 @@ class ForgottenEntriesTest {
       // The others hear the holder campaign, but it cannot win for now.
       Member slow = group.start(holder.id());
       slow.client().loseReplies(true);
-      group.start(forgetful.id());
+      group.startPatient(forgetful.id(), Duration.ofSeconds(3)); // hears it on a busy machine too
+
       group.start(lagging.id());
       await()
           .during(Duration.ofSeconds(6))

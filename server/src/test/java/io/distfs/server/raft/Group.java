@@ -78,6 +78,21 @@ final class Group implements AutoCloseable {
     return member;
   }
 
+  /** As {@link #start}, with another election timeout. */
+  void startPatient(ServerId id, Duration electionTimeout) {
+    RaftSettings usual = settings(id);
+    var settings =
+        new RaftSettings(
+            id,
+            map,
+            usual.folder(),
+            electionTimeout,
+            usual.snapshotEntries(),
+            usual.snapshotBytes(),
+            usual.snapshotPeriod());
+    members.put(id, Member.start(settings, new ToyState()));
+  }
+
   /** Stops a member; its folder stays. */
   void stop(Member member) {
     members.remove(member.id());
