@@ -102,7 +102,9 @@ public final class JRaftEngine implements RaftMember {
             state, trigger, cause -> onFailure.accept(explained(cause)), this::followGroup);
     snapshots = new OwnSnapshots(state, adapter.snapshotFiles());
     stores = new LogStoreFactory(disk, this::logIsDamaged, snapshots);
-    votes = new VoteGuard(settings.electionTimeout(), () -> groupSize, System::nanoTime);
+    votes =
+        new VoteGuard(
+            settings.electionTimeout(), () -> groupSize, this::appliedIndex, System::nanoTime);
     requests = new RaftRequests(self.toString(), adapter, snapshots, votes, this::asFromKnownVoter);
     node = new NodeImpl(names.group(), names.peer(self));
   }
@@ -200,6 +202,11 @@ public final class JRaftEngine implements RaftMember {
   @Override
   public long durableIndex() {
     return disk.durableIndex();
+  }
+
+  /** Unlike the state's, it counts the entries that only change the group. */
+  private long appliedIndex() {
+    return node.getLastAppliedLogIndex();
   }
 
   private void followGroup(Configuration group) {

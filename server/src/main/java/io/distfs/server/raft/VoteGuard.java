@@ -26,6 +26,7 @@ final class VoteGuard {
 
   private final long timeoutNanos;
   private final IntSupplier voters;
+  private final LongSupplier appliedIndex;
   private final LongSupplier nanoClock;
   private final Map<String, Campaign> peers = new HashMap<>();
   private OptionalLong sinceNanos = OptionalLong.empty();
@@ -34,9 +35,17 @@ final class VoteGuard {
   /** The highest commit index that a leader has sent, this server included. */
   private long committed;
 
-  private record Campaign(LogId logEnd, long heardNanos) {}
+  /** The first of them. Whatever this server has forgotten is back once it has applied that. */
+  private long firstCommitted;
 
-  VoteGuard(Duration electionTimeout, IntSupplier voters, LongSupplier nanoClock) {
+  private record Campaign(LogId logEnd, long firstHeardNanos, long heardNanos) {}
+
+  VoteGuard(
+      Duration electionTimeout,
+      IntSupplier voters,
+      LongSupplier appliedIndex,
+      LongSupplier nanoClock) {
+    this.appliedIndex = appliedIndex;
     this.timeoutNanos = electionTimeout.toNanos();
     this.voters = voters;
     this.nanoClock = nanoClock;
@@ -49,6 +58,7 @@ final class VoteGuard {
 
   synchronized void leaderCommitted(long index) {
     committed = Math.max(committed, index);
+    firstCommitted = firstCommitted == 0 ? index : firstCommitted;
   }
 
   /** Notes a peer's request, and returns whether it may be granted. */
@@ -56,14 +66,24 @@ final class VoteGuard {
     if (peers.isEmpty()) { // this server can send before it listens
       sinceNanos = OptionalLong.empty();
     }
-    peers.put(request.getServerId(), new Campaign(logEnd(request), nanoClock.getAsLong()));
+    long now = nanoClock.getAsLong();
+    peers.compute(
+        request.getServerId(),
+        (_, last) ->
+            new Campaign(
+                logEnd(request),
+                last != null && isRecent(last, now) ? last.firstHeardNanos : now,
+                now));
     return mayWin(request);
   }
 
   /** Whether the sender of a request may have this server's vote. */
   synchronized boolean mayWin(RequestVoteRequest request) {
-    if (committed > 0 || !hasLog) {
-      return request.getLastLogIndex() >= committed;
+    if (request.getLastLogIndex() < committed) {
+      return false;
+    }
+    if (!hasLog || (firstCommitted > 0 && appliedIndex.getAsLong() >= firstCommitted)) {
+      return true;
     }
     long now = nanoClock.getAsLong();
     sinceNanos = OptionalLong.of(sinceNanos.orElse(now));
@@ -71,10 +91,13 @@ final class VoteGuard {
     if (peers.size() < voters.getAsInt() - 1 && waited < LISTENING * timeoutNanos) {
       return false;
     }
-    return waited >= YIELDING * timeoutNanos
-        || peers.values().stream()
-            .filter(peer -> now - peer.heardNanos < 2 * LISTENING * timeoutNanos)
-            .allMatch(peer -> peer.logEnd.compareTo(logEnd(request)) <= 0);
+    return peers.values().stream()
+        .filter(peer -> isRecent(peer, now) && now - peer.firstHeardNanos < YIELDING * timeoutNanos)
+        .allMatch(peer -> peer.logEnd.compareTo(logEnd(request)) <= 0);
+  }
+
+  private boolean isRecent(Campaign peer, long nowNanos) {
+    return nowNanos - peer.heardNanos < 2 * LISTENING * timeoutNanos;
   }
 
   private static LogId logEnd(RequestVoteRequest request) {

@@ -9,8 +9,10 @@ import org.junit.jupiter.api.Test;
 
 class VoteGuardTest {
   private long seconds;
+  private long applied;
   private final VoteGuard guard =
-      new VoteGuard(Duration.ofSeconds(1), () -> 3, () -> TimeUnit.SECONDS.toNanos(seconds));
+      new VoteGuard(
+          Duration.ofSeconds(1), () -> 3, () -> applied, () -> TimeUnit.SECONDS.toNanos(seconds));
 
   private boolean admits(String candidate, long logEnd) {
     return guard.admits(
@@ -31,7 +33,7 @@ class VoteGuardTest {
   @Test
   void aNewerLogThatNeverWinsIsPreferredForThirtyTimeouts() {
     assertThat(admits("a", 5)).isFalse();
-    for (; seconds < 30; seconds++) {
+    for (seconds = 100; seconds < 130; seconds++) {
       assertThat(admits("b", 6)).isTrue();
       assertThat(admits("a", 5)).isFalse();
     }
@@ -39,8 +41,10 @@ class VoteGuardTest {
   }
 
   @Test
-  void afterALeaderOnlyItsCommitsCount() {
+  void afterCatchingUpOnlyCommitsCount() {
     guard.leaderCommitted(6);
+    assertThat(admits("a", 6)).isFalse();
+    applied = 6;
     assertThat(admits("a", 6)).isTrue();
     seconds = 100;
     assertThat(admits("b", 5)).isFalse();
