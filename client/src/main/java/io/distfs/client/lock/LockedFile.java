@@ -7,6 +7,7 @@ import io.distfs.client.meta.MetaSession;
 import io.distfs.shared.fs.FileLock;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.runtime.Scheduler;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -43,14 +44,17 @@ final class LockedFile {
     /** Where the servers may have more than {@link #held}, after a request that timed out. */
     final Ranges doubtful = new Ranges();
 
+    /** Counts the requests that have touched {@link #doubtful}. */
+    long doubtVersion;
+
     /** Lock calls under way. */
-    int busy;
+    final List<FileLock> calls = new ArrayList<>();
 
     /** Lock calls begun, ever. */
     long begun;
 
     boolean isInUse() {
-      return busy > 0 || !held.isEmpty();
+      return !calls.isEmpty() || !held.isEmpty();
     }
   }
 
@@ -113,12 +117,16 @@ final class LockedFile {
   }
 
   /** A lock is about to be asked for. */
-  void begin(Owner owner, long handle) {
+  void begin(FileLock request, long handle) {
+    Owner owner = Owner.of(request);
     mutex.lock();
     try {
       Use use = uses.computeIfAbsent(owner, _ -> new Use());
       use.handles.add(handle);
-      use.busy++;
+      use.calls.add(request);
+      if (!use.doubtful.within(request.start() - 1, request.end()).isEmpty()) {
+        use.doubtVersion++;
+      }
       use.begun++;
       use.recorded.add(handle);
       record(owner, use);
@@ -173,6 +181,7 @@ final class LockedFile {
       }
       boolean isFirst = use.doubtful.isEmpty();
       use.doubtful.add(request.start() - 1, request.end());
+      use.doubtVersion++;
       return isFirst;
     } finally {
       mutex.unlock();
@@ -182,10 +191,10 @@ final class LockedFile {
   /**
    * A request that makes one doubtful range what the owner believes it to be.
    *
-   * @param mark as of {@link #begun}
+   * @param version of the owner's doubts
    * @param mustWait whether a call of the owner is in flight, whose lock the request could undo
    */
-  record Correction(FileLock request, long mark, boolean mustWait) {}
+  record Correction(FileLock request, long version, boolean mustWait) {}
 
   /** Null if the owner of that lock has no doubt left. */
   @Nullable Correction nextCorrection(FileLock like) {
@@ -208,8 +217,9 @@ final class LockedFile {
       FileLock.Mode mode = shared.isEmpty() ? FileLock.Mode.UNLOCK : FileLock.Mode.SHARED;
       return new Correction(
           new FileLock(like.kind(), mode, range.from() + 1, range.to(), like.owner(), like.pid()),
-          use.begun,
-          use.busy > 0);
+          use.doubtVersion,
+          use.calls.stream()
+              .anyMatch(call -> call.start() <= range.to() && call.end() > range.from()));
     } finally {
       mutex.unlock();
     }
@@ -249,12 +259,13 @@ final class LockedFile {
   }
 
   /** What was begun has ended, one way or the other. */
-  void end(Owner owner) {
+  void end(FileLock request) {
+    Owner owner = Owner.of(request);
     mutex.lock();
     try {
       Use use = uses.get(owner);
       if (use != null) {
-        use.busy--;
+        use.calls.remove(request);
         record(owner, use);
         update();
       }
@@ -288,7 +299,7 @@ final class LockedFile {
     mutex.lock();
     try {
       Use use = uses.get(owner);
-      if (use != null && use.busy == 0 && use.begun == mark) {
+      if (use != null && use.calls.isEmpty() && use.begun == mark) {
         uses.remove(owner);
         erase(owner, use);
         update();
@@ -303,7 +314,7 @@ final class LockedFile {
     mutex.lock();
     try {
       Use use = uses.get(owner);
-      if (use != null && use.busy == 0 && use.handles.isEmpty()) {
+      if (use != null && use.calls.isEmpty() && use.handles.isEmpty()) {
         uses.remove(owner);
         erase(owner, use);
         update();

@@ -193,7 +193,7 @@ public final class Locks {
       unlock(handle.inode(), lock);
       return;
     }
-    LockedFile file = begin(handle, Owner.of(lock));
+    LockedFile file = begin(handle, lock);
     try {
       acquire(file.session(), handle.inode(), lock, wait);
       file.granted(lock);
@@ -201,14 +201,14 @@ public final class Locks {
       corrections.failed(handle.inode(), file, lock, e);
       throw e;
     } finally {
-      file.end(Owner.of(lock));
+      file.end(lock);
     }
     files.revalidate(handle.descriptor());
     onGranted.accept(handle);
   }
 
   /** Noted before it is asked for: an answer that is lost must not leave a lock nobody gives up. */
-  private LockedFile begin(Handle handle, Owner owner) {
+  private LockedFile begin(Handle handle, FileLock lock) {
     MetaSession session = metadata.session();
     requireNotLost(handle); // also drops the entry of an earlier session
     LockedFile file =
@@ -219,7 +219,7 @@ public final class Locks {
                   known == null
                       ? new LockedFile(session, handle.inode(), metadata.journal())
                       : known;
-              now.begin(owner, handle.number());
+              now.begin(lock, handle.number());
               return now;
             });
     if (file.session() != session) {

@@ -12,6 +12,7 @@ import io.distfs.shared.message.HeldLock;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -46,5 +47,35 @@ class TimedOutLockTest {
     assertThat(LockReader.held(cluster.witness.rows(), file))
         .map(HeldLock::lock)
         .isEqualTo(earlier);
+  }
+
+  @Test
+  void aWaitForAnotherRangeDoesNotKeepTheLock(SimulatedNetwork network, @TempDir Path directory) {
+    Cluster cluster = Cluster.started(network, directory, "session_seconds 20");
+    CrowdMember mount = new CrowdMember(cluster, 0, CrowdMember.Type.MOUNT);
+    InodeId file = mount.create(InodeId.ROOT, "file");
+    Vfs.OpenFile open =
+        mount.call(vfs -> vfs.open(file, SimulatedKernel.READ_WRITE, Credentials.ROOT));
+    FileLock ofAnotherOwner =
+        new FileLock(FileLock.Kind.RECORD, FileLock.Mode.EXCLUSIVE, 50, 59, 2, 2);
+    mount.run(vfs -> vfs.lock(open, ofAnotherOwner, false));
+    var waiter =
+        Cluster.inThread(
+            mount.process,
+            "waiter",
+            () -> mount.run(vfs -> vfs.lock(open, lock(FileLock.Mode.EXCLUSIVE, 50, 59), true)));
+    Cluster.sleep(Duration.ofSeconds(1));
+
+    mount.host.isOffline = true;
+    assertThatThrownBy(
+            () -> mount.run(vfs -> vfs.lock(open, lock(FileLock.Mode.EXCLUSIVE, 0, 9), false)))
+        .hasMessageContaining("ETIMEDOUT");
+    mount.host.isOffline = false;
+    Cluster.sleep(Duration.ofSeconds(20));
+
+    assertThat(waiter).isNotDone();
+    assertThat(LockReader.held(cluster.witness.rows(), file))
+        .map(HeldLock::lock)
+        .containsExactly(ofAnotherOwner);
   }
 }
