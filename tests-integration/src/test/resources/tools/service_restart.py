@@ -54,10 +54,11 @@ daemon = start()
 directory = os.open(point, os.O_PATH)
 with open(point + "/file", "w") as file:
     file.write("before")
-stop(daemon)
-assert store, "a busy mount has ended"
+for _ in range(2):  # the second daemon runs with recorded settings
+    stop(daemon)
+    assert store, "a busy mount has ended"
+    daemon = start()
 
-daemon = start()
 with open(os.open("file", os.O_RDONLY, dir_fd=directory)) as file:
     assert file.read() == "before"
 with open(config, "a") as file:

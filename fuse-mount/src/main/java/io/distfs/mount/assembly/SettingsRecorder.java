@@ -55,6 +55,16 @@ public final class SettingsRecorder {
     record();
   }
 
+  /** Whether the daemon runs with exactly this configuration. */
+  public boolean isInEffect(Config config) {
+    lock.lock();
+    try {
+      return values.equals(config.givenValues());
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /** The reloadable keys of this configuration have taken effect. */
   public void reloaded(Config config) {
     Map<String, String> given = config.givenValues();

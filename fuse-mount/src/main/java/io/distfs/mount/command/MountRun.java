@@ -133,11 +133,10 @@ final class MountRun {
   /** A successor runs with this daemon's settings, so a changed configuration needs a new mount. */
   private void restart(RunningMount mount) {
     try {
-      List<String> changed = settings.config().changed(reader.get());
-      if (changed.isEmpty()) {
+      if (recorder.isInEffect(reader.get())) {
         mount.prepareRestart();
       } else {
-        LOG.info("unmounting for the restart, because these settings have changed: {}", changed);
+        LOG.info("unmounting for the restart, because the configuration has changed");
       }
     } catch (FsException e) {
       LOG.error("the configuration is unusable; a busy mount keeps its settings: {}", e.detail());

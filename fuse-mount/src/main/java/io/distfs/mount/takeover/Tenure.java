@@ -154,6 +154,10 @@ public final class Tenure {
       boolean _ = parts.state().handTo(ProcessIdentity.NONE, parts.state().records().changes());
       LOG.info("leaving the mount to its keeper");
     } catch (FsException e) {
+      if (isRestarting) { // an unmount flushes for as long as that makes progress
+        LOG.warn("unmounting for the restart: {}", e.detail());
+        return false;
+      }
       LOG.error("leaving the mount to its keeper as after a crash: {}", e.detail());
       parts.client().rescueUnsent(MessageChannel.STEP_MAX);
     }
