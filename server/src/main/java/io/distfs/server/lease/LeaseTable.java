@@ -530,8 +530,7 @@ public final class LeaseTable {
 
   /** Recalls what keeps these inodes from being {@linkplain #isFree free}, and pauses grants. */
   public void clear(SessionId by, List<Wanted> wanted, List<InodeId> contents, long nowNanos) {
-    // Background work never ends a stale session.
-    recallAndContend(_ -> !by.equals(SessionId.SYSTEM), by, wanted, contents, nowNanos);
+    recallAndContend(_ -> true, by, wanted, contents, nowNanos);
   }
 
   /**
@@ -571,7 +570,8 @@ public final class LeaseTable {
       }
       SessionId writer = writers.other(by, inode);
       if (writer != null) {
-        if (endsIfStale.test(writer)) {
+        // Background work never ends a stale session.
+        if (!by.equals(SessionId.SYSTEM) && endsIfStale.test(writer)) {
           contended.add(writer);
         }
         blockers.note(by, writer, sessions.get(writer), nowNanos);

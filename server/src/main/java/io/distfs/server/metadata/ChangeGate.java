@@ -269,10 +269,17 @@ public final class ChangeGate {
   }
 
   private boolean meetsLateWriter(Arrival arrival) {
-    if (arrival.change().kind() == MutationKind.SNAPSHOT) {
-      return false; // it passes once the writer is stale
-    }
     List<InodeId> inodes = touched(arrival.change()).stream().map(Wanted::inode).toList();
+    if (arrival.change().kind() == MutationKind.SNAPSHOT) {
+      InodeId parent = state.parentIfRemovable(inodes.getFirst());
+      if (parent == null || !hasLateWriter(arrival, List.of(parent))) {
+        return false; // it passes once the writer is stale
+      }
+    }
+    return hasLateWriter(arrival, inodes);
+  }
+
+  private boolean hasLateWriter(Arrival arrival, List<InodeId> inodes) {
     Boolean late =
         leases.with(table -> table.hasLateWriter(arrival.by(), inodes, nanoClock.getAsLong()));
     return late != null && late;

@@ -43,7 +43,8 @@ public final class SystemCommands {
   /**
    * As {@link #propose}, after recalling the leases on the command's footprint. Such commands wait
    * in one queue. One fails with EBUSY, without effect, if an unresponsive mount has a write lease
-   * there or the recall takes too long.
+   * there or the recall takes too long. A snapshot passes a stale mount, unless that may have
+   * removed its directory.
    */
   public CompletableFuture<Outcome> proposeGated(Mutation mutation) {
     CompletableFuture<Outcome> decision = new CompletableFuture<>();
