@@ -22,8 +22,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Moves the uncommitted blocks of stale sessions off this server while it drains. Repair knows only
@@ -118,7 +120,7 @@ public final class UploadMover {
     for (HealingChange.Upload upload : move.uploads()) {
       BlockDescription stored = store.describe(upload.block());
       var source =
-          new BlockInfo(upload.block(), stored.length(), stored.checksum(), List.of(self), 1);
+          new BlockInfo(upload.block(), stored.length(), stored.checksum(), sources(upload), 1);
       upload
           .servers()
           .forEach(
@@ -126,6 +128,7 @@ public final class UploadMover {
                   copies.add(
                       copy(target, new BlockCopy(source, facts.newestReclaim(target), true))));
     }
+    Level level = batch.isCompletedExceptionally() ? Level.DEBUG : Level.WARN;
     return CompletableFuture.allOf(copies.toArray(CompletableFuture<?>[]::new))
         .thenCompose(_ -> messages.reportMoved(move))
         .whenComplete(
@@ -133,9 +136,18 @@ public final class UploadMover {
               if (failure == null) {
                 move.uploads().forEach(upload -> moved.add(upload.block()));
               } else {
-                LOG.debug("uncommitted blocks are not moved yet: {}", Reasons.of(failure));
+                LOG.atLevel(level)
+                    .log("uncommitted blocks are not moved yet: {}", Reasons.of(failure));
               }
             });
+  }
+
+  /** Should this replica be damaged, a target may have got another one from the writer. */
+  private List<ServerId> sources(HealingChange.Upload upload) {
+    return Stream.concat(Stream.of(self), upload.servers().stream())
+        .distinct()
+        .limit(BlockInfo.REPLICAS_MAX)
+        .toList();
   }
 
   private CompletableFuture<Void> copy(ServerId target, BlockCopy order) {
