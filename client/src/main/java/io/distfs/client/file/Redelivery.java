@@ -40,9 +40,6 @@ final class Redelivery {
   /** An aligned step of this size is one command, and so one version of the content. */
   private static final int STEP_BYTES = 1 << 20;
 
-  /** Each file that still finds no space costs queries. */
-  private static final int ROUND_ENTRIES_MAX = 1024;
-
   private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final Set<Errno> TRANSIENT =
       Set.of(Errno.ENOSPC, Errno.EDQUOT, Errno.ETIMEDOUT, Errno.EAGAIN);
@@ -93,8 +90,7 @@ final class Redelivery {
     try {
       rescue.awaitSaved();
       Set<InodeId> postponed = new HashSet<>();
-      for (DeliveryQueue.Entry entry :
-          rescue.deliverable().entries().limit(ROUND_ENTRIES_MAX).toList()) {
+      for (DeliveryQueue.Entry entry : rescue.deliverable().entries().toList()) {
         InodeId inode = entry.saved().inode();
         if (!isPaused && !postponed.contains(inode) && finish(entry, invalidate)) {
           rescue.deliverable().remove(entry);
