@@ -176,8 +176,12 @@ class NetworkMemoryTest {
   void incompleteHeadersShareABudget() throws Exception {
     byte[] frame =
         RawFrames.of(FrameType.REQUEST, MessageKind.LEASED_QUERY, 1, ByteBuffer.allocate(MIB), 0);
-    for (int i = 0; i < 6; i++) {
-      connect().getOutputStream().write(frame, 0, 1000);
+    List<Socket> senders = new ArrayList<>();
+    while (senders.size() < 6) {
+      senders.add(connect());
+    }
+    for (Socket sender : senders) {
+      sender.getOutputStream().write(frame, 0, 1000);
     }
     await()
         .until(

@@ -1,6 +1,7 @@
 package io.distfs.integration.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distfs.integration.harness.Checkout;
 import io.distfs.integration.harness.LoopDevice;
@@ -8,6 +9,7 @@ import io.distfs.integration.harness.Ports;
 import io.distfs.integration.harness.Shell;
 import io.distfs.integration.harness.TestCluster;
 import io.distfs.integration.harness.TestMount;
+import io.distfs.shared.libc.Accounts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -96,6 +98,7 @@ final class BadInputIT {
 
   @Test
   void statusNamesAnUntrustedOwnerOfThePort() throws IOException {
+    assumeTrue(Accounts.own() == Accounts.ROOT, "needs root");
     int port = Ports.free(1).getFirst();
     String listen =
         "use IO::Socket; $| = 1; $s = IO::Socket::INET->new(LocalAddr => '127.0.0.1:%d', Listen => 9) or die; print 1; while ($c = $s->accept) { $c->recv($m, 999); $c->send(pack 'H*', '%s'); $c->recv($m, 999); close $c }"
