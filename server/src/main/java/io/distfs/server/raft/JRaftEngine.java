@@ -1,5 +1,6 @@
 package io.distfs.server.raft;
 
+import com.alipay.sofa.jraft.FSMCaller;
 import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.conf.Configuration;
@@ -204,9 +205,12 @@ public final class JRaftEngine implements RaftMember {
     return disk.durableIndex();
   }
 
-  /** Unlike the state's, it counts the entries that only change the group. */
+  /**
+   * Unlike the state's, it counts the entries that only change the group. The node's own getter
+   * takes its lock, under which it calls the {@link VoteGuard}.
+   */
   private long appliedIndex() {
-    return node.getLastAppliedLogIndex();
+    return JRaftFields.get(node, "fsmCaller", FSMCaller.class).getLastAppliedIndex();
   }
 
   private void followGroup(Configuration group) {
