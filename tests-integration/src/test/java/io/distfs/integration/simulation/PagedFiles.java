@@ -148,7 +148,7 @@ final class PagedFiles {
           case SPLICE_PAGED -> splice();
           case FAULT_PAGED -> fault();
           case WRITE_PAGED -> write(descriptor(READ_WRITE), offset(), length());
-          case APPEND_PAGED -> append(length());
+          case APPEND_PAGED -> appendAndReadBack();
           case ADD_RECORD_PAGED -> addRecord();
           case REFUSE_PAGED -> refuseWrite();
           case TRUNCATE_PAGED -> truncate(random.nextInt(3) == 0 ? 0 : offset());
@@ -252,6 +252,20 @@ final class PagedFiles {
 
       private void append(int length) {
         write(descriptor(READ_WRITE | APPEND), versions.content().length, length);
+      }
+
+      /** A write within the cached size brings a lease, but not the size that others have left. */
+      private void appendAndReadBack() {
+        KernelFile descriptor = descriptor(READ_WRITE | APPEND);
+        if (random.nextBoolean()) {
+          write(descriptor(READ_WRITE), 0, 1);
+        }
+        long cachedSize = descriptor.inode.size;
+        int length = length();
+        append(length);
+        if (random.nextBoolean()) {
+          int _ = read(descriptor, cachedSize, length);
+        }
       }
 
       /** Reads a header within the cached size, works, extends the file, and reads it back. */
