@@ -25,7 +25,7 @@ final class InjectedBugsIT {
   private static final Duration SEARCH_MAX = Duration.ofMinutes(14);
   private static final Pattern FAILURE =
       Pattern.compile(
-          "(\\d+) at commit .+ breaks (durability|coherence|errors|accounting|liveness): ");
+          "(\\d+) at commit .+ breaks ((?:durability|coherence|errors|accounting|liveness): .*)");
 
   /** A test for each, which fits into a slice. */
   private static final int SHARES = 9;
@@ -67,12 +67,15 @@ final class InjectedBugsIT {
     assertThat(shrunk(bug, firstStaleRead(bug))).hasSizeBetween(2, 10);
   }
 
-  /** A stale cache can also end in a wrong file, but only through a long chain of steps. */
+  /**
+   * Of a shared file. A stale cache can also show in a caller's own tree, even as a breach of
+   * coherence, but that may take a long chain of steps, such as a walk that starts a prefetch.
+   */
   private String firstStaleRead(InjectedBug bug) {
     for (long from = 1; ; ) {
       MatchResult failure =
           FAILURE.matcher(search(bug, from + "..500")).results().findFirst().orElseThrow();
-      if (failure.group(2).equals("coherence")) {
+      if (failure.group(2).startsWith("coherence: no order explains")) {
         return failure.group(1);
       }
       from = Long.parseLong(failure.group(1)) + 1;
