@@ -61,14 +61,9 @@ class StaleMountTest {
     mount.process.pause();
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {1, 2})
-  void itsUploadsOutliveADrainOfEachServer(int replicas, SimulatedNetwork network) {
-    Cluster cluster = start(network, replicas);
-    Administrator administrator = new Administrator(cluster);
-    CrowdMember mount = new CrowdMember(cluster, 0, CrowdMember.Type.MOUNT);
-    InodeId file = mount.create(InodeId.ROOT, "file");
-    byte[] content = Patterns.of(2, 300_000);
+  /** Returns when the mount is stale. */
+  private static Vfs.OpenFile disconnectAfterUpload(
+      CrowdMember mount, InodeId file, byte[] content) {
     Vfs.OpenFile open =
         mount.call(vfs -> vfs.open(file, SimulatedKernel.READ_WRITE, Credentials.ROOT));
     mount.run(vfs -> vfs.write(open, 0, ByteBuffer.wrap(content)));
@@ -77,15 +72,31 @@ class StaleMountTest {
             mount.host.isOffline |=
                 isResponse && (kind == MessageKind.BLOCK_PIECE || kind == MessageKind.BLOCK_BATCH));
     Cluster.awaitTrue(() -> mount.wasStale, "the session timeout");
-    assertThat(cluster.witness.facts().blocks()).isZero();
+    return open;
+  }
 
-    cluster.servers.forEach(administrator::drain);
-
+  private static void reconnectAndSync(CrowdMember mount, Vfs.OpenFile open) {
     mount.host.observers.clear();
     mount.host.isOffline = false;
     Cluster.sleep(SETTLING);
     assertThat(mount.hasLostSession).isFalse();
     mount.run(vfs -> vfs.sync(open, false));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void itsUploadsOutliveADrainOfEachServer(int replicas, SimulatedNetwork network) {
+    Cluster cluster = start(network, replicas);
+    Administrator administrator = new Administrator(cluster);
+    CrowdMember mount = new CrowdMember(cluster, 0, CrowdMember.Type.MOUNT);
+    InodeId file = mount.create(InodeId.ROOT, "file");
+    byte[] content = Patterns.of(2, 300_000);
+    Vfs.OpenFile open = disconnectAfterUpload(mount, file, content);
+    assertThat(cluster.witness.facts().blocks()).isZero();
+
+    cluster.servers.forEach(administrator::drain);
+
+    reconnectAndSync(mount, open);
     assertThat(cluster.witness.facts().rowsAfter(new BlockId(0), 9))
         .singleElement()
         .satisfies(row -> assertThat(row.info().servers()).hasSize(replicas));
@@ -95,18 +106,40 @@ class StaleMountTest {
     assertThat(own.array()).isEqualTo(content);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2})
+  void itsUploadsOutliveTheDrainOfADamagedServer(int damaged, SimulatedNetwork network) {
+    Cluster cluster = start(network, 2);
+    Administrator administrator = new Administrator(cluster);
+    CrowdMember mount = new CrowdMember(cluster, 0, CrowdMember.Type.MOUNT);
+    InodeId file = mount.create(InodeId.ROOT, "file");
+    byte[] content = Patterns.of(2, 300_000);
+    Vfs.OpenFile open = disconnectAfterUpload(mount, file, content);
+    SimulatedServer server = cluster.servers.get(damaged);
+    server.disks.rot(1);
+
+    administrator.drain(server);
+
+    reconnectAndSync(mount, open);
+    assertThat(administrator.kernel.content(file)).isEqualTo(content);
+  }
+
+  private static void schedule(AdminSession session, InodeId directory) {
+    long schedule = new SnapshotSchedule(0).with(SnapshotSchedule.Period.MINUTELY, 2).packed();
+    var _ =
+        session
+            .metadata()
+            .mutate(
+                new Mutation.ChangeSettings(
+                    SettingsOwner.of(directory), Map.of(Setting.SNAPSHOTS, schedule)));
+  }
+
   @Test
   void aScheduleIsKeptOnItsDirectory(SimulatedNetwork network) {
     Cluster cluster = start(network, 3);
     CrowdMember mount = new CrowdMember(cluster, 0, CrowdMember.Type.MOUNT);
     try (AdminSession session = session(cluster)) {
-      long schedule = new SnapshotSchedule(0).with(SnapshotSchedule.Period.MINUTELY, 2).packed();
-      var _ =
-          session
-              .metadata()
-              .mutate(
-                  new Mutation.ChangeSettings(
-                      SettingsOwner.of(InodeId.ROOT), Map.of(Setting.SNAPSHOTS, schedule)));
+      schedule(session, InodeId.ROOT);
       pauseWithUnsentChange(mount, InodeId.ROOT);
       Cluster.sleep(Duration.ofSeconds(190));
 
@@ -167,6 +200,29 @@ class StaleMountTest {
           .hasSize(1);
     }
     assertThat(mount.hasLostSession).isTrue();
+  }
+
+  @Test
+  void aScheduleWaitsForAMountThatMayHaveRemovedItsDirectory(SimulatedNetwork network) {
+    Cluster cluster = start(network, 3);
+    CrowdMember mount = new CrowdMember(cluster, 0, CrowdMember.Type.MOUNT);
+    Cluster.sleep(SETTLING);
+    InodeId volume = mount.call(StaleMountTest::makeVolume);
+    mount.run(Vfs::syncAll);
+    try (AdminSession session = session(cluster)) {
+      schedule(session, volume);
+      chmod(mount, InodeId.ROOT, 0700);
+      chmod(mount, volume, 0700);
+      chmod(mount, volume, 0750);
+      mount.process.pause();
+      Cluster.sleep(Duration.ofSeconds(190));
+
+      assertDelivers(mount, volume);
+      assertThat(mount.wasStale).isTrue();
+      SnapshotClient snapshots = new SnapshotClient(session);
+      Cluster.awaitTrue(() -> !snapshots.list(volume, false).isEmpty(), "the first snapshot");
+      assertThat(snapshots.unflushed()).isEmpty();
+    }
   }
 
   @Test
