@@ -1,6 +1,7 @@
 package io.distfs.client.file;
 
 import io.distfs.client.behind.WriteBehind;
+import io.distfs.client.loss.LossLedger;
 import io.distfs.client.meta.MetadataClient;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -27,6 +28,7 @@ final class CloseBarrier {
   private final MetadataClient metadata;
   private final WriteBehind behind;
   private final FileParts.AttributeSink attributes;
+  private final LossLedger ledger;
   private final OpenInodes open;
   private final Map<InodeId, Closed> pending = new ConcurrentHashMap<>();
 
@@ -62,6 +64,7 @@ final class CloseBarrier {
     this.metadata = parts.metadata();
     this.behind = parts.behind();
     this.attributes = parts.attributes();
+    this.ledger = parts.ledger();
     this.open = open;
   }
 
@@ -91,9 +94,14 @@ final class CloseBarrier {
               if (failure == null || failure.errno() != Errno.ENOSPC) {
                 forget(closed);
               } else {
-                block(closed);
+                failNextChange(closed);
               }
             });
+  }
+
+  /** Whether every closed file is either queued for commit, or recorded in the ledger as failed. */
+  boolean isSettled() {
+    return pending.keySet().stream().allMatch(ledger::isFailedClose);
   }
 
   /** Returns when the files closed so far are queued for commit, or have failed. ETIMEDOUT. */
@@ -116,6 +124,7 @@ final class CloseBarrier {
    */
   CloseOrder admit(Mutation mutation, CloseOrder.Renames renames) {
     CloseOrder order = CloseOrder.of(mutation, this::sizeMax, renames);
+    ledger.reportInheritedClose();
     pass(order.awaitsAll(), order.resized());
     InodeId renamed = order.renamed();
     OpenInode unordered = renamed == null || covers(renamed) ? null : open.find(renamed);
@@ -135,6 +144,7 @@ final class CloseBarrier {
    * uploads progress; in the queue it would time out after one deadline.
    */
   void admitSynchronous() {
+    ledger.reportInheritedClose();
     pass(true, null);
   }
 
@@ -144,6 +154,7 @@ final class CloseBarrier {
    * @param offset negative for the end of the file
    */
   void admitWrite(OpenInode file, long offset) {
+    ledger.reportInheritedCloseToWrite(file.errors());
     boolean overwrites = offset >= 0 && offset < file.content().size();
     InodeId inode = file.inode();
     if (inode.equals(newest) && !behind.isFollowed(inode)) {
@@ -188,6 +199,15 @@ final class CloseBarrier {
     }
   }
 
+  /** The ledger keeps the error for a successor, unless a waiting change has just reported it. */
+  private void failNextChange(Closed closed) {
+    ledger.addFailedClose(closed.file.inode());
+    block(closed);
+    if (!blocking.containsKey(closed.file.inode())) {
+      ledger.removeFailedClose(closed.file.inode());
+    }
+  }
+
   /** Atomically with {@link #forget}, so that a failure is reported once. */
   private void block(Closed closed) {
     Closed _ =
@@ -200,7 +220,7 @@ final class CloseBarrier {
   }
 
   private void forget(Closed closed) {
-    Closed _ =
+    Closed newer =
         pending.computeIfPresent(
             closed.file.inode(),
             (inode, current) -> {
@@ -210,5 +230,8 @@ final class CloseBarrier {
               blocking.remove(inode);
               return null;
             });
+    if (newer == null) {
+      ledger.removeFailedClose(closed.file.inode());
+    }
   }
 }

@@ -55,9 +55,14 @@ public final class FileTransfer {
     var _ = files.parts().behind().push();
   }
 
-  /** Whether nothing is uncommitted, and no relocation is about to queue a change. */
+  /**
+   * Whether nothing is uncommitted, no relocation is about to queue a change, and no closed file is
+   * about to record its failure.
+   */
   public boolean isSettled() {
-    return files.relocator().isIdle() && !files.parts().ledger().hasMarks();
+    return files.relocator().isIdle()
+        && !files.parts().ledger().hasMarks()
+        && files.closed().isSettled();
   }
 
   /** See {@link Redelivery#pause}. */

@@ -39,7 +39,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>File and mount errors are reported once per open. A fence fails one change and one fsync per
- * inode, whichever process makes them.
+ * inode, whichever process makes them. A file that runs out of space after its close also fails the
+ * mount's next change.
  */
 public final class LossLedger {
   private final StateJournal journal;
@@ -48,6 +49,7 @@ public final class LossLedger {
   private final LossFence fence;
   private final Unsaved unsaved;
   private final DirtyMarks marks;
+  private final FailedCloses failedCloses;
 
   public LossLedger(StateJournal journal, MountLosses mount) {
     this.journal = journal;
@@ -56,6 +58,7 @@ public final class LossLedger {
     this.fence = new LossFence(journal);
     this.unsaved = new Unsaved(journal);
     this.marks = new DirtyMarks(journal);
+    this.failedCloses = new FailedCloses(journal);
   }
 
   /** Continues with a predecessor's entries, before any file is reopened. Journals nothing. */
@@ -67,7 +70,13 @@ public final class LossLedger {
         kept.inherit(errors);
       }
     }
-    left.all(StateRecord.Fence.class).forEach(fence::inherit);
+    for (StateRecord.Fence raised : left.all(StateRecord.Fence.class)) {
+      if (raised.equals(FailedCloses.RECORD)) {
+        failedCloses.inherit();
+      } else {
+        fence.inherit(raised);
+      }
+    }
     unsaved.inherit(left.all(StateRecord.UnsavedLine.class));
   }
 
@@ -112,6 +121,36 @@ public final class LossLedger {
   /** Fails the next change and the next fsync of each inode. */
   public void fence(Collection<InodeId> inodes) {
     fence.raise(inodes);
+  }
+
+  /** A closed file has run out of space, and the close barrier will fail a change for it. */
+  public void addFailedClose(InodeId inode) {
+    failedCloses.add(inode);
+  }
+
+  /** Whether a successor would fail a change for this file. */
+  public boolean isFailedClose(InodeId inode) {
+    return failedCloses.contains(inode);
+  }
+
+  /** The close barrier has nothing more to report of this file. */
+  public void removeFailedClose(InodeId inode) {
+    boolean _ = failedCloses.remove(inode);
+  }
+
+  /** Throws ENOSPC once, if a predecessor's close barrier had yet to fail a change. */
+  public void reportInheritedClose() {
+    failedCloses.reportInherited();
+  }
+
+  /**
+   * As {@link #reportInheritedClose}, except to a file with errors. That may be the one that
+   * failed, and its writer must not consume the error that protects the other files.
+   */
+  public void reportInheritedCloseToWrite(WriteErrors errors) {
+    if (failedCloses.isInherited() && errors.now() == 0) {
+      failedCloses.reportInherited();
+    }
   }
 
   /** Logs lost changes, and lists them for the unmount. */

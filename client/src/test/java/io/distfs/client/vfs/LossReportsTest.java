@@ -12,6 +12,7 @@ import io.distfs.client.journal.InheritedState;
 import io.distfs.client.journal.StateRecord;
 import io.distfs.client.lease.LeasingCluster;
 import io.distfs.client.meta.MetadataClient;
+import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Credentials;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Which call reports which loss, and how often, whether or not another daemon takes over. Each cell
@@ -143,12 +145,7 @@ class LossReportsTest {
   @ParameterizedTest(name = "{0}, {1}, take-overs {2}: {3}")
   @MethodSource("cells")
   void callReportsWhatTheTableSays(Loss loss, Call call, boolean takesOver, String expected) {
-    cause(loss);
-    await()
-        .atMost(LIMIT)
-        .pollInterval(Duration.ofMillis(2))
-        .until(() -> state().all(StateRecord.Dirty.class).isEmpty());
-    heal();
+    causeAndHeal(loss);
 
     assertThat(outcome(call, takesOver)).as("first call").isEqualTo(expected.replace("*", ""));
     if (call != Call.UNMOUNT) {
@@ -171,6 +168,25 @@ class LossReportsTest {
 
     assertThatThrownBy(() -> vfs.dropCapability(other.inode()))
         .hasMessageContainingAll("ENOSPC", "closed before this change");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theLossOfAClosedFileFailsOneWriteToAnother(boolean takesOver) {
+    causeAndHeal(Loss.REFUSED_AFTER_CLOSE);
+    assertThat(outcome(Call.WRITE, takesOver)).isEqualTo("ENOSPC");
+
+    TestClient.assertErrno(Errno.ENOSPC, () -> vfs.write(other, 0, ByteBuffer.wrap(SMALL)));
+    assertThat(vfs.write(other, 0, ByteBuffer.wrap(SMALL))).isEqualTo(SMALL.length);
+  }
+
+  private void causeAndHeal(Loss loss) {
+    cause(loss);
+    await()
+        .atMost(LIMIT)
+        .pollInterval(Duration.ofMillis(2))
+        .until(() -> state().all(StateRecord.Dirty.class).isEmpty());
+    heal();
   }
 
   private void cause(Loss loss) {

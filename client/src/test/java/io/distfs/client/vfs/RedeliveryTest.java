@@ -114,14 +114,17 @@ class RedeliveryTest {
     TestClient.assertReadElsewhere(cluster, name, BYTES);
   }
 
+  private void removeJunk() {
+    client.vfs.unlink(InodeId.ROOT, FileName.of("junk"), Credentials.ROOT);
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {1, 1 | TestClient.APPEND})
   void removalIsNotBlockedAndTheFileArrives(int flags) {
     closeAndFill(flags, "f");
-    Runnable remove = () -> client.vfs.unlink(InodeId.ROOT, FileName.of("junk"), Credentials.ROOT);
 
-    TestClient.assertErrno(Errno.ENOSPC, remove::run);
-    remove.run();
+    TestClient.assertErrno(Errno.ENOSPC, this::removeJunk);
+    removeJunk();
 
     freeSpaceAndAwait("f");
     assertThat(client.read(client.open("f"), 0, BYTES.length + 1)).isEqualTo(BYTES);
@@ -143,8 +146,7 @@ class RedeliveryTest {
                 Credentials.ROOT),
         "f");
 
-    TestClient.assertErrno(
-        Errno.ENOSPC, () -> client.vfs.unlink(InodeId.ROOT, FileName.of("junk"), Credentials.ROOT));
+    TestClient.assertErrno(Errno.ENOSPC, this::removeJunk);
     freeSpaceAndAwait("final");
   }
 
@@ -196,6 +198,38 @@ class RedeliveryTest {
     assertThat(cluster.attributes(inode).size()).isLessThan(BYTES.length);
     cluster.faults = _ -> FakeCluster.Fault.NONE;
     freeSpaceAndAwait("f");
+  }
+
+  /** It may be the removal of the original, after a copy. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void theNextChangeFailsThoughTheDaemonWasReplaced(int successors) {
+    closeAndFill(1, "f");
+    for (int i = 0; i < successors; i++) {
+      replaceDaemon();
+    }
+
+    TestClient.assertErrno(Errno.ENOSPC, this::removeJunk);
+    replaceDaemon();
+    removeJunk();
+
+    assertThat(client.names(InodeId.ROOT)).containsExactlyInAnyOrder("f", "g");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void theNextDaemonReportsOnlyWhatIsStillDue(int replacedAfter) {
+    closeAndFill(1, "f", "g");
+
+    for (int error = 1; error <= 2; error++) {
+      TestClient.assertErrno(Errno.ENOSPC, this::removeJunk);
+      if (error == replacedAfter) {
+        replaceDaemon();
+      }
+    }
+    removeJunk();
+
+    assertThat(client.names(InodeId.ROOT)).containsExactlyInAnyOrder("f", "g");
   }
 
   /** Another client's change could have got the version that the lost one was to have. */
