@@ -247,10 +247,15 @@ class LogStore implements LogStorage {
 
   @Override
   public boolean truncatePrefix(long firstIndexKept) {
-    // A barrier for the reads in flight. Later ones see that JRaft has moved its first index.
+    awaitReads();
+    return changed("remove the beginning of", () -> open().removeBefore(firstIndexKept));
+  }
+
+  /** A barrier for the reads in flight. Later ones see that JRaft has moved its first index. */
+  @SuppressWarnings("LockNotBeforeTry") // nothing runs under the lock
+  private void awaitReads() {
     purges.writeLock().lock();
     purges.writeLock().unlock();
-    return changed("remove the beginning of", () -> open().removeBefore(firstIndexKept));
   }
 
   /** No purge begins while it is held. */
