@@ -19,6 +19,7 @@ final class CachedFile {
   final CachedPages pages;
   final PendingSizes pending;
   final ShieldedReads shielded = new ShieldedReads();
+  final PageFills fills = new PageFills();
 
   private final ReentrantLock lock = Scheduler.current().newLock();
   private final ShortReads shortReads;
@@ -144,6 +145,7 @@ final class CachedFile {
   /** The change in flight is a truncation, whose response sets this size. */
   void truncated(Origin request, long size) {
     pages.resized(size);
+    fills.removing();
     tell(reads -> reads.truncated(request, size, now()));
   }
 

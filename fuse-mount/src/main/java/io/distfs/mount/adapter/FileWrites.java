@@ -56,8 +56,10 @@ final class FileWrites {
         throw e;
       } finally {
         // Only now: a recall that has left these pages out has dropped the lease before.
-        if (isWrong || mayBeStale(write, origin)) {
-          dropAround(request, file, request.offset(), request.end());
+        boolean isRefilled = file.fills.stored(origin, request.offset(), request.end());
+        if (isRefilled || isWrong || mayBeStale(write, origin)) {
+          boolean isCached = isRefilled && !file.fills.mayBeGone();
+          dropAround(request, file, new Range(request.offset(), request.end()), isCached);
         }
         dropExposed(file, request);
       }
@@ -110,8 +112,7 @@ final class FileWrites {
     try (var _ = kernel.locked(request)) {
       boolean _ = request.response().transferred(store(write));
     }
-    if (policy.wasDroppedLately(write.handle(), request.inode())
-        || !vfs.mayKeepContent(request.inode(), origin.receivedNanos())) {
+    if (!vfs.mayKeepContent(request.inode(), origin.receivedNanos())) {
       kernel.dropBriefly(request.inode(), request.offset(), request.end());
     }
   }
@@ -154,20 +155,16 @@ final class FileWrites {
     }
   }
 
-  /**
-   * Whether no lease covers the written pages, or they may have been invalidated and read again
-   * while the request was on its way here.
-   */
+  /** Whether no lease has covered the written pages while the request was on its way here. */
   private boolean mayBeStale(KernelFiles.Write write, ShortReads.Origin origin) {
     InodeId inode = write.request().inode();
-    return policy.wasDroppedLately(write.handle(), inode)
-        || !vfs.mayKeepContent(inode, origin.receivedNanos() - ShortReads.SETTLE_NANOS);
+    return !vfs.mayKeepContent(inode, origin.receivedNanos() - ShortReads.SETTLE_NANOS);
   }
 
   private void afterFailure(KernelFiles.Write write, CachedFile file) {
     IoRequest request = write.request();
     if (takeLostPages(request.file())) {
-      dropAround(request, file, 0, PageSet.END);
+      dropAround(request, file, PageSet.ALL, false);
     }
     if (OpenFlags.has(write.flags(), O_DIRECT) && file.pages.mayExceedSize(request.end())) {
       keepEnd(request.inode(), file);
@@ -231,19 +228,26 @@ final class FileWrites {
 
   private void dropExposed(CachedFile file, IoRequest write) {
     for (Range range : file.pages.exposedRanges()) {
-      dropAround(write, file, range.from(), range.to());
+      dropAround(write, file, range, false);
     }
   }
 
-  /** Invalidates a range without waiting for the lock that the write may hold on its last page. */
-  private void dropAround(IoRequest write, CachedFile file, long from, long to) {
+  /**
+   * Invalidates a range without waiting for the lock that the write may hold on its last page.
+   *
+   * @param isCached see {@link KernelNotifier#dropOwnPage}
+   */
+  private void dropAround(IoRequest write, CachedFile file, Range range, boolean isCached) {
     InodeId inode = write.inode();
+    long from = range.from();
+    long to = range.to();
     long last = PageSet.floor(write.end() - 1);
     long next = PageSet.ceiling(write.end());
     kernel.dropBriefly(inode, from, Math.min(to, last));
     kernel.dropBriefly(inode, Math.max(from, next), to);
-    if (from < next && last < to && file.pages.mayBeFilled(last)) {
-      kernel.dropOwnPage(inode, last);
+    // In this order: a read marks its pages as filled before it ends.
+    if (from < next && last < to && (file.fills.isFilling(last) || file.pages.mayBeFilled(last))) {
+      kernel.dropOwnPage(inode, last, isCached);
     }
   }
 }

@@ -177,6 +177,9 @@ public final class KernelFiles implements AutoCloseable {
     if (keepsPages && earlier != null) {
       file.pages.kept(earlier);
     }
+    if (!keepsPages) {
+      file.fills.removing();
+    }
     if (keepsPages && !OpenFlags.isReadOnly(handle.openFlags())) {
       writes.dropExposed(handle.inode(), file);
     }

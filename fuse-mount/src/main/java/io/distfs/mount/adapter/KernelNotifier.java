@@ -140,10 +140,12 @@ final class KernelNotifier implements AutoCloseable {
   /**
    * Invalidates a page that the caller's own request may have locked. If it has, the page has no
    * content, and the notification ends after the response.
+   *
+   * @param isCached whether the page very likely has content, so that the end is worth waiting for
    */
-  void dropOwnPage(InodeId inode, long offset) {
+  void dropOwnPage(InodeId inode, long offset, boolean isCached) {
     sendAndLinger(
-        ShortReads.ENTRY_NANOS,
+        isCached ? ShortReads.SETTLE_NANOS : ShortReads.ENTRY_NANOS,
         entering -> {
           boolean _ = invalidate(inode, offset, 1, entering);
         });

@@ -17,16 +17,13 @@ import org.jspecify.annotations.Nullable;
  * read after an open see what was closed on another mount before. Thread-safe.
  *
  * <p>What this mount writes goes through the pages, and they stay: to drop them is never without
- * danger while somebody writes, see {@link WritesUnderWay}.
+ * danger while somebody writes, see {@link PageFills}.
  */
 final class PageCachePolicy {
   private static final int ENTRY_BYTES = 128;
 
   /** Files remembered, in a sixteenth of the heap; one that is forgotten is read again. */
   private static final long FILES_MAX = Runtime.getRuntime().maxMemory() / 16 / ENTRY_BYTES;
-
-  /** Longer than a write takes from the page cache to this process. */
-  private static final long LATELY_NANOS = 1_000_000_000;
 
   private final ReentrantLock lock = Scheduler.current().newLock();
 
@@ -35,12 +32,8 @@ final class PageCachePolicy {
    *
    * @param isClean whether pages of older content are gone: the kernel drops them when it has the
    *     answer to an open, which takes long for large files, and only then does open(2) return
-   * @param drop the last one of its pages
    */
-  private record Seen(long version, boolean isClean, Drop drop) {}
-
-  /** Pages are dropped at a time, before any write through this or a later handle begins. */
-  private record Drop(long handle, long nanos) {}
+  private record Seen(long version, boolean isClean) {}
 
   /** Whether a file's content came from one version to another by this mount's changes alone. */
   @FunctionalInterface
@@ -86,7 +79,7 @@ final class PageCachePolicy {
     if (!lost && isCurrent(attributes)) {
       return true;
     }
-    put(attributes, false, handle);
+    put(attributes, false);
     dropping.put(handle, new Dropping(attributes.inode(), attributes.content().version()));
     return false;
   }
@@ -102,7 +95,7 @@ final class PageCachePolicy {
     lock.lock();
     try {
       // The new version is what later ones are compared with, unless somebody was faster.
-      boolean _ = files.replace(inode, before, new Seen(version, true, before.drop()));
+      boolean _ = files.replace(inode, before, new Seen(version, true));
     } finally {
       lock.unlock();
     }
@@ -120,35 +113,22 @@ final class PageCachePolicy {
 
   /** The pages of a file are about to be dropped while it is open. */
   public void dropping(Attributes attributes) {
-    put(attributes, false, Long.MAX_VALUE);
+    put(attributes, false);
   }
 
   /** The pages of a file that were cached before {@link #dropping} are gone. */
   public void dropped(Attributes attributes) {
-    put(attributes, true, Long.MAX_VALUE);
+    put(attributes, true);
   }
 
-  private void put(Attributes attributes, boolean isClean, long handle) {
-    Seen now =
-        new Seen(
-            attributes.content().version(), isClean, new Drop(handle, Scheduler.current().nanos()));
+  private void put(Attributes attributes, boolean isClean) {
+    Seen now = new Seen(attributes.content().version(), isClean);
     lock.lock();
     try {
       files.put(attributes.inode(), now);
     } finally {
       lock.unlock();
     }
-  }
-
-  /**
-   * Whether pages that a write through a handle has filled may have been dropped, and read again,
-   * before this process heard of it: then they are to be dropped once more, when it is answered.
-   */
-  public boolean wasDroppedLately(long handle, InodeId inode) {
-    Seen now = seen(inode);
-    return now != null
-        && now.drop().handle() > handle
-        && Scheduler.current().nanos() - now.drop().nanos() < LATELY_NANOS;
   }
 
   /** A request came through a handle: its open(2) has returned. Cheap. */
@@ -161,7 +141,7 @@ final class PageCachePolicy {
     try {
       Seen now = files.get(done.inode());
       if (now != null && now.version() == done.version()) {
-        files.put(done.inode(), new Seen(done.version(), true, now.drop()));
+        files.put(done.inode(), new Seen(done.version(), true));
       }
     } finally {
       lock.unlock();

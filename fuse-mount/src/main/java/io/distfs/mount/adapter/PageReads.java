@@ -63,7 +63,7 @@ final class PageReads {
     CachedFile file = files.get(request.inode());
     Filling filling = new Filling(request, file);
     inFlight.add(filling);
-    try {
+    try (var _ = filling.fill) {
       file.pending.whileReading(filling::run);
     } catch (RuntimeException | Error e) {
       file.pages.leftUnfilled(request.offset(), request.end());
@@ -97,6 +97,7 @@ final class PageReads {
     private final InodeId inode;
     private final CachedFile file;
     private final Read read;
+    private final PageFills.Fill fill;
 
     /** Whether it may not be readahead. Judged on arrival, when the kernel has just sent it. */
     private final boolean isShielded;
@@ -112,6 +113,7 @@ final class PageReads {
       this.file = file;
       var origin = new ShortReads.Origin(request.thread(), CachedFile.now());
       this.read = new Read(origin, request.offset(), request.length());
+      this.fill = file.fills.begin(origin, request.offset(), request.end());
       this.isShielded =
           !read.isReadahead() && !file.pages.isReadAhead(request.offset(), origin.receivedNanos());
     }
@@ -148,6 +150,7 @@ final class PageReads {
       }
       long begun = CachedFile.now();
       attempt = new CompletableFuture<>();
+      fill.restart();
       try {
         int count = readBytes();
         long size = sizeToRaise(count);
@@ -157,8 +160,9 @@ final class PageReads {
         return respond(
             count,
             () ->
-                vfs.mayKeepContent(inode, begun)
-                    || (isShielded && file.shielded.borrowLease(begun)));
+                !fill.isOverwritten()
+                    && (vfs.mayKeepContent(inode, begun)
+                        || (isShielded && file.shielded.borrowLease(begun))));
       } finally {
         attempt.complete(null);
       }

@@ -65,6 +65,10 @@ final class PageSet {
     return additions;
   }
 
+  boolean isEmpty() {
+    return ranges.isEmpty();
+  }
+
   boolean intersects(long from, long to) {
     return !ranges.isEmpty() && !ranges.within(from, to).isEmpty();
   }

@@ -62,17 +62,6 @@ class PageCachePolicyTest {
   }
 
   @Test
-  void writesThatMayHaveBegunBeforePagesWereDroppedAreKnown() {
-    assertThat(keepsAtOpen(1, 1)).isFalse();
-    assertThat(policy.wasDroppedLately(1, FILE)).isFalse(); // it was not open before
-    assertThat(keepsAtOpen(2, 2)).isFalse();
-    assertThat(policy.wasDroppedLately(1, FILE)).isTrue();
-    assertThat(policy.wasDroppedLately(2, FILE)).isFalse();
-    policy.dropping(attributes(3));
-    assertThat(policy.wasDroppedLately(2, FILE)).isTrue();
-  }
-
-  @Test
   void secondPassOverManyFilesKeepsAllPages() {
     int files = 70_000;
     for (int i = 0; i < 2 * files; i++) {
