@@ -60,11 +60,11 @@ final class KernelNotifier implements AutoCloseable {
 
   /** See {@link RecalledPages#locked}. */
   RecalledPages.Locked locked(IoRequest request) {
-    return locked(request, false);
+    return locked(request, 0);
   }
 
-  RecalledPages.Locked locked(IoRequest request, boolean isPatient) {
-    return pages.locked(request.inode(), request.offset(), request.length(), isPatient);
+  RecalledPages.Locked locked(IoRequest request, long patienceNanos) {
+    return pages.locked(request.inode(), request.offset(), request.length(), patienceNanos);
   }
 
   /** Invalidates pages around those that waiting requests have locked. ETIMEDOUT. */

@@ -106,6 +106,7 @@ final class PageReads {
     private volatile CompletableFuture<Void> attempt = CompletableFuture.completedFuture(null);
 
     private boolean hasLowered;
+    private boolean awaitsCorrection;
 
     Filling(IoRequest request, CachedFile file) {
       this.request = request;
@@ -126,13 +127,21 @@ final class PageReads {
       }
     }
 
+    /**
+     * A shielded read does not depend on a recall's end, so the recall can wait for it. Otherwise
+     * its next invalidation would overtake the read for certain.
+     */
+    private long patienceNanos() {
+      return isShielded ? ShortReads.SETTLE_NANOS + (awaitsCorrection ? CORRECTION_NANOS : 0) : 0;
+    }
+
     private void fill() {
       writes.await(inode, request.offset(), request.length());
       for (int tries = 0; tries < TRIES_MAX; tries++) {
         if (attempt()) {
           return;
         }
-        try (var _ = kernel.locked(request, isShielded)) {
+        try (var _ = kernel.locked(request, patienceNanos())) {
           Waiting.pause(Duration.ofMillis(tries));
         }
       }
@@ -180,7 +189,7 @@ final class PageReads {
     }
 
     private int readBytes() {
-      try (var _ = kernel.locked(request, isShielded)) {
+      try (var _ = kernel.locked(request, patienceNanos())) {
         return vfs.read(request.file(), request.offset(), request.buffer().duplicate());
       }
     }
@@ -193,7 +202,7 @@ final class PageReads {
       if (count == 0 || !file.hasWriters() || !file.pages.mayExceedSize(request.offset() + count)) {
         return 0;
       }
-      try (var _ = kernel.locked(request, isShielded)) {
+      try (var _ = kernel.locked(request, patienceNanos())) {
         return vfs.getAttributes(inode).size();
       }
     }
@@ -237,8 +246,10 @@ final class PageReads {
               ByteBuffer.allocate(count).put(request.buffer().slice().limit(count)).flip();
           end = reads -> reads.refused(read, bytes, CachedFile.now());
           isRefused = true;
-        } else if ((isOvertaken && ageNanos() < CORRECTION_NANOS)
-            || (isInexact && followsAnother())) {
+        } else if (isOvertaken && ageNanos() < CORRECTION_NANOS) {
+          awaitsCorrection = true;
+          return false;
+        } else if (isInexact && followsAnother()) {
           return false;
         } else if (send(count) && !isOvertaken) {
           end = reads -> reads.sent(read, CachedFile.now());

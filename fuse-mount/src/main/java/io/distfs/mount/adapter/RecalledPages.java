@@ -28,9 +28,6 @@ final class RecalledPages {
   /** Longer than a read usually takes that holds a page. */
   private static final Duration DROPPED_MAX = Duration.ofSeconds(60);
 
-  /** So long they are waited for if their request does not depend on the recall's end. */
-  private static final Duration PATIENCE = Duration.ofNanos(ShortReads.SETTLE_NANOS);
-
   private static final long END = Long.MAX_VALUE;
 
   private final Kernel kernel;
@@ -47,10 +44,10 @@ final class RecalledPages {
     private final InodeId inode;
     private final long from;
     private final long to;
-    private final boolean isPatient;
+    private final long patienceNanos;
 
-    private Locked(InodeId inode, long from, long to, boolean isPatient) {
-      this.isPatient = isPatient;
+    private Locked(InodeId inode, long from, long to, long patienceNanos) {
+      this.patienceNanos = patienceNanos;
       this.inode = inode;
       this.from = from;
       this.to = to;
@@ -69,12 +66,13 @@ final class RecalledPages {
   /**
    * A request has pages locked; after closing the result it has to look at its lease.
    *
-   * @param isPatient whether they are left out only late
+   * @param patienceNanos so long an invalidation waits for them before it leaves them out
    */
-  Locked locked(InodeId inode, long offset, int length, boolean isPatient) {
+  Locked locked(InodeId inode, long offset, int length, long patienceNanos) {
     long page = RawFile.pageBytes();
     long last = (offset + length - 1) | (page - 1);
-    Locked pages = new Locked(inode, offset / page * page, last == END ? END : last + 1, isPatient);
+    Locked pages =
+        new Locked(inode, offset / page * page, last == END ? END : last + 1, patienceNanos);
     locked.add(pages);
     return pages;
   }
@@ -87,7 +85,7 @@ final class RecalledPages {
   /** As {@link #drop(InodeId, long, long)}, with a limit. */
   void drop(InodeId inode, long from, long to, Duration limit) {
     Deadline end = Deadline.in(ClientClock.system(), limit);
-    Deadline patience = Deadline.in(ClientClock.system(), PATIENCE);
+    long begun = CachedFile.now();
     List<Locked> leftOut = List.of();
     CompletableFuture<?> dropped = dropAround(inode, from, to, leftOut);
     while (!isDoneSoon(dropped)) {
@@ -97,7 +95,7 @@ final class RecalledPages {
       List<Locked> now =
           locked.stream()
               .filter(pages -> pages.inode.equals(inode) && pages.from < to)
-              .filter(pages -> !pages.isPatient || patience.passed())
+              .filter(pages -> CachedFile.now() - begun >= pages.patienceNanos)
               .sorted(Comparator.comparingLong(pages -> pages.from))
               .toList();
       if (!leftOut.containsAll(now)) {

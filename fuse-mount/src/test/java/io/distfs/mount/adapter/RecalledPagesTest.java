@@ -27,7 +27,7 @@ class RecalledPagesTest {
 
   @Test
   void thePagesAroundOneThatIsLockedAreDropped() {
-    try (var _ = pages.locked(FILE, 2 * page + 5, 10, false)) {
+    try (var _ = pages.locked(FILE, 2 * page + 5, 10, 0)) {
       pages.drop(FILE, 0, PageSet.END);
     }
     assertThat(dropped)
@@ -36,8 +36,8 @@ class RecalledPagesTest {
 
   @Test
   void ofARangeNothingElseIsDropped() {
-    try (var _ = pages.locked(FILE, page, 1, false);
-        var _ = pages.locked(FILE, 9 * page, 1, false)) {
+    try (var _ = pages.locked(FILE, page, 1, 0);
+        var _ = pages.locked(FILE, 9 * page, 1, 0)) {
       pages.drop(FILE, page, 4 * page);
     }
 

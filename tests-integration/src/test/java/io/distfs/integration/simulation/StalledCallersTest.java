@@ -114,6 +114,32 @@ class StalledCallersTest {
   }
 
   @Test
+  void aRecallDoesNotOvertakeAShortReadThatCannotBeRefused(SimulatedNetwork network) {
+    withLog(
+        network,
+        log -> {
+          KernelFile file = new KernelFile(log.kernel, log.id, READ_WRITE, READER);
+          log.truncate(2);
+          // This leaves the cached size at 3, and the page present without content.
+          new KernelChanges(file).write(0, new byte[] {9}, () -> {});
+          Cluster.sleep(Duration.ofSeconds(1));
+          KernelInode.Page page = file.inode.grab(0);
+          long version = file.inode.version;
+          CompletableFuture<Void> truncation =
+              Cluster.inThread(Scheduler.current(), "other", () -> log.truncate(1));
+          while (file.inode.version == version) {
+            Cluster.sleep(Duration.ofMillis(1)); // until the recall waits for the page
+          }
+          page.unlock();
+
+          byte[] bytes = new KernelReads(file).read(0, 3);
+
+          truncation.join();
+          assertThat(bytes).startsWith(9).doesNotContain(0);
+        });
+  }
+
+  @Test
   void aShortReadKeepsItsTurnUntilItsCallerHasRun(SimulatedNetwork network) {
     withLog(
         network,
