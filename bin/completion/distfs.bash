@@ -87,7 +87,8 @@ _distfs_server() {
     format) _distfs_words "--config --servers --id --cluster --replicas --help" ;;
     recover) _distfs_words "--config --as-new-cluster --join --yes --help" ;;
     backup | restore) _distfs_words "--config --json --help" ;;
-    *) _distfs_words "init join format recover backup restore --config --make-once --peer --help --version" ;;
+    forget-missing) _distfs_words "--all --json --help" ;;
+    *) _distfs_words "init join format recover backup restore forget-missing --config --make-once --peer --help --version" ;;
   esac
 }
 
