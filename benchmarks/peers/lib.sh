@@ -4,6 +4,7 @@
 
 DIR=$PWD
 MOUNT=$PWD/mnt
+SECOND_MOUNT=$PWD/second
 NS=/proc/self/ns/net
 
 die() {
@@ -31,10 +32,12 @@ main() {
     check) need ip unshare git sqlite3 ;;
     up)
       ns_up
-      mkdir "$MOUNT"
+      mkdir "$MOUNT" "$SECOND_MOUNT"
       p_up
       p_mount "$MOUNT"
+      p_mount "$SECOND_MOUNT"
       ;;
+    remount-second) um "$SECOND_MOUNT" && p_mount "$SECOND_MOUNT" ;;
     remount) um "$MOUNT" && p_mount "$MOUNT" ;;
     *) die "run this through benchmarks/compare" ;;
   esac

@@ -54,11 +54,18 @@ public final class MountBench implements Callable<Integer> {
   private @Nullable Path secondMount;
 
   @Option(
+      names = "--long-running",
+      description =
+          "Keep the mount running. Cold workloads then use copies that the second mount writes,"
+              + " and --cold has to remount only that one.")
+  private boolean isLongRunning;
+
+  @Option(
       names = "--only",
       split = ",",
       description =
           "Groups to run: big, small, list, cached, append, database, tree, shared (default: all"
-              + " that can run).")
+              + " that can run), and ramp: the latency of the first 30,000 fsync calls.")
   private Set<String> only = new TreeSet<>();
 
   @Option(
@@ -91,24 +98,28 @@ public final class MountBench implements Callable<Integer> {
       throw new ParameterException(
           spec.commandLine(), directory + " is not a folder; make it on the filesystem to measure");
     }
+    if (isLongRunning && secondMount == null) {
+      throw new ParameterException(spec.commandLine(), "--long-running needs --second-mount");
+    }
     Path work = directory.toRealPath().resolve("mount-bench");
     Files.createDirectories(work);
     Set<String> groups = only.isEmpty() ? new TreeSet<>(Suite.GROUPS) : only;
+    if (only.isEmpty()) {
+      groups.remove("ramp");
+    }
     if (only.isEmpty() && archive == null) {
       groups.remove("tree");
     }
     if (only.isEmpty() && secondMount == null) {
       groups.remove("shared");
     }
+    Path second = secondMount == null ? null : secondMount.toRealPath().resolve(work.getFileName());
     Suite suite =
         new Suite(
-            new Target(work, coldCommand),
+            new Target(work, coldCommand, isLongRunning ? second : null),
             quick ? Suite.Sizes.QUICK : Suite.Sizes.FULL,
             warmUpSeconds,
-            new Suite.Given(
-                archive,
-                serverPid == null ? null : new ProcessCpu(serverPid),
-                secondMount == null ? null : secondMount.resolve(work.getFileName())),
+            new Suite.Given(archive, serverPid == null ? null : new ProcessCpu(serverPid), second),
             new JsonReport(label, System.out));
     return suite.run(groups) ? 0 : EXIT_INCOMPLETE;
   }

@@ -23,11 +23,6 @@ final class LongListWorkload {
     inParts(Files::createFile);
   }
 
-  void remove() throws IOException, InterruptedException {
-    inParts(Files::delete);
-    Files.delete(directory);
-  }
-
   void list(String name, Report report) throws IOException, InterruptedException {
     long begin = System.nanoTime();
     Process process =

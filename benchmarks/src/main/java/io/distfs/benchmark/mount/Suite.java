@@ -1,5 +1,6 @@
 package io.distfs.benchmark.mount;
 
+import io.distfs.shared.libc.RawFile;
 import io.distfs.shared.workload.AppendWorkload;
 import io.distfs.shared.workload.RandomWorkload;
 import io.distfs.shared.workload.SequentialWorkload;
@@ -16,10 +17,12 @@ import org.jspecify.annotations.Nullable;
 public final class Suite {
   /** The groups there are. */
   public static final List<String> GROUPS =
-      List.of("big", "small", "list", "cached", "append", "database", "tree", "shared");
+      List.of("ramp", "big", "small", "list", "cached", "append", "database", "tree", "shared");
 
   private static final int RANDOM_READ_THREADS = 16;
   private static final int CREATE_THREADS = 8;
+  private static final int RAMP_STEP = 500;
+  private static final List<Integer> RAMP_CALLS = List.of(0, 1000, 3000, 6000, 12_000, 30_000);
 
   private final Target target;
   private final Sizes sizes;
@@ -78,6 +81,7 @@ public final class Suite {
   private boolean runGroup(String group) throws InterruptedException {
     try {
       switch (group) {
+        case "ramp" -> ramp();
         case "big" -> big();
         case "small" -> small();
         case "list" -> list();
@@ -88,6 +92,7 @@ public final class Suite {
         case "shared" -> shared();
         default -> throw new IllegalArgumentException("no such group: " + group);
       }
+      target.clear();
       return true;
     } catch (IOException e) {
       report.failed(group, e);
@@ -95,63 +100,101 @@ public final class Suite {
     }
   }
 
-  private void makeCold() throws IOException, InterruptedException {
-    target.makeCold();
+  private Path cold(Path entry) throws IOException, InterruptedException {
+    Path cold = target.cold(entry);
     warmUp.reading();
+    return cold;
+  }
+
+  /** The latency of fsync as a new system warms up. */
+  private void ramp() throws IOException {
+    AppendWorkload append = new AppendWorkload(target.directory().resolve("log"));
+    for (int done = 0; done <= RAMP_CALLS.getLast(); done += RAMP_STEP) {
+      boolean isReported = RAMP_CALLS.contains(done);
+      append.run(
+          "fsync_after_" + done,
+          RAMP_STEP,
+          (name, value, unit) -> {
+            if (isReported && name.endsWith("_p50")) {
+              report.figure(name, value, unit);
+            }
+          });
+    }
   }
 
   private void big() throws IOException, InterruptedException {
     Path file = target.directory().resolve("big");
-    SequentialWorkload sequential = new SequentialWorkload(file, sizes.bigMebibytes());
     warmUp.writing(sizes.bigMebibytes());
-    sequential.write("seq_write_fsync", report);
-    makeCold();
+    new SequentialWorkload(file, sizes.bigMebibytes()).write("seq_write_fsync", report);
+    SequentialWorkload sequential = new SequentialWorkload(cold(file), sizes.bigMebibytes());
     sequential.read("seq_read_cold", report);
     sequential.read("seq_read_warm", report);
-    makeCold();
-    new RandomWorkload(file, RANDOM_READ_THREADS, TimeUnit.SECONDS.toNanos(sizes.seconds()))
-        .read("rand_read_4k_16t", 0, report);
-    Files.delete(file);
+    long nanos = TimeUnit.SECONDS.toNanos(sizes.seconds());
+    Path cold = cold(file);
+    RandomWorkload reads = new RandomWorkload(cold, RANDOM_READ_THREADS, nanos);
+    reads.read("rand_read_4k_16t", 0, report);
+    reads.read("rand_read_4k_16t_direct", RawFile.O_DIRECT, report);
+    new RandomWorkload(cold, 1, nanos).write("rand_write_4k_fdatasync", report);
+  }
+
+  private SmallFilesWorkload coldFiles(Path base) throws IOException, InterruptedException {
+    return new SmallFilesWorkload(cold(base), sizes.files());
   }
 
   private void small() throws IOException, InterruptedException {
-    SmallFilesWorkload files =
-        new SmallFilesWorkload(target.directory().resolve("small"), sizes.files());
+    Path base = target.directory().resolve("small");
+    SmallFilesWorkload files = new SmallFilesWorkload(base, sizes.files());
     files.makeDirectories();
     warmUp.smallFiles(1);
     files.create("create_4k_1t", 1, false, report);
-    makeCold();
+    files = coldFiles(base);
     files.stat("stat_cold", report);
     files.stat("stat_warm", report);
-    makeCold();
+    files = coldFiles(base);
     files.list("ls_lR_cold", report);
     files.list("ls_lR_warm", report);
-    makeCold();
+    files = coldFiles(base);
     files.read("read_small_cold", report);
     files.read("read_small_warm", report);
     warmUp.smallFiles(1);
     files.rename("rename", report);
     files.unlink("unlink", true, 1, report);
     // As at the first create: a folder from before a restart is less well known to the client.
-    files.removeDirectories();
+    base = target.directory().resolve("small-again");
+    files = new SmallFilesWorkload(base, sizes.files());
     files.makeDirectories();
     warmUp.smallFiles(CREATE_THREADS);
     files.create("create_4k_8t", CREATE_THREADS, false, report);
     files.unlink("unlink_8t", false, CREATE_THREADS, report);
     files.create("create_4k_fsync", 1, true, report);
-    makeCold();
+    files = coldFiles(base);
     files.overwrite("overwrite_4k_cold", report);
     files.unlink("unlink_overwritten", false, 1, report);
-    files.removeDirectories();
+    directories();
+  }
+
+  private void directories() throws IOException {
+    Path parent = Files.createDirectory(target.directory().resolve("directories"));
+    eachEntry("mkdir", parent, Files::createDirectory);
+    eachEntry("rmdir", parent, Files::delete);
+  }
+
+  private void eachEntry(String name, Path parent, SmallFilesWorkload.FileOperation operation)
+      throws IOException {
+    int count = sizes.files() / 4;
+    long begin = System.nanoTime();
+    for (int i = 0; i < count; i++) {
+      operation.on(parent.resolve("d" + i));
+    }
+    report.rate(name, count, System.nanoTime() - begin, "dirs/s");
   }
 
   private void list() throws IOException, InterruptedException {
-    LongListWorkload list = new LongListWorkload(target.directory().resolve("list"));
-    list.create();
-    makeCold();
+    Path directory = target.directory().resolve("list");
+    new LongListWorkload(directory).create();
+    LongListWorkload list = new LongListWorkload(cold(directory));
     list.list("ls_l_5000_cold", report);
     list.list("ls_l_5000_warm", report);
-    list.remove();
   }
 
   private void cached() throws IOException {
@@ -166,7 +209,6 @@ public final class Suite {
     Path file = target.directory().resolve("big");
     append.runDuring(
         "append_during_write", new SequentialWorkload(file, sizes.bigMebibytes()), report);
-    Files.delete(file);
   }
 
   private void database() throws IOException, InterruptedException {
@@ -189,5 +231,6 @@ public final class Suite {
     warmUp.smallFiles(1);
     shared.alternate("create_4k_2m_alternating", report);
     shared.contend("create_4k_2m_concurrent", report);
+    new VisibilityWorkload(target.directory(), secondMount, sizes.appends() / 2).run(report);
   }
 }

@@ -19,6 +19,17 @@ final class TreeWorkload {
   void run(Report report) throws IOException, InterruptedException {
     String tree = Files.createDirectories(target.directory().resolve("tree")).toString();
     timed("tar_x", report, "tar", "-xf", archive.toString(), "-C", tree);
+    Path cold = target.cold(Path.of(tree));
+    for (String state : List.of("cold", "warm")) {
+      // Through cat, because tar reads no content for /dev/null.
+      timed(
+          "tar_c_" + state,
+          report,
+          "sh",
+          "-c",
+          "tar -cf - -C \"$0\" . | cat >/dev/null",
+          cold.toString());
+    }
     timed("rm_rf", report, "rm", "-rf", tree);
     String origin = Files.createTempDirectory("mount-bench").toString();
     try {
@@ -26,14 +37,25 @@ final class TreeWorkload {
       timed("git_clone", report, "git", "clone", "-q", "--no-hardlinks", origin, tree);
       timed("git_status", report, "git", "-C", tree, "status", "--short");
       timed("cp_r", report, "cp", "-r", tree, tree + ".copy");
-      target.makeCold();
-      timed("find_cold", report, "find", tree + ".copy", "-name", "no such name");
-      // Exit status 1 means that nothing matched.
-      String grep = "grep -r --exclude-dir=.git 'no such text' \"$0\"; test $? -le 1";
-      timed("grep_r_cold", report, "sh", "-c", grep, tree);
+      search(Path.of(tree), report);
+      timed("rm_rf_cold", report, "rm", "-rf", target.cold(Path.of(tree + ".copy")).toString());
     } finally {
-      Target.run(List.of("rm", "-rf", origin, tree, tree + ".copy"));
+      Target.run(List.of("rm", "-rf", origin));
     }
+  }
+
+  private void search(Path tree, Report report) throws IOException, InterruptedException {
+    String cold = target.cold(tree).toString();
+    timed("find_cold", report, "find", cold, "-name", "no such name");
+    timed("find_warm", report, "find", cold, "-name", "no such name");
+    cold = target.cold(tree).toString();
+    // Exit status 1 means that nothing matched.
+    String grep = "grep -r --exclude-dir=.git 'no such text' \"$0\"; test $? -le 1";
+    timed("grep_r_cold", report, "sh", "-c", grep, cold);
+    timed("grep_r_warm", report, "sh", "-c", grep, cold);
+    // The index has the inode numbers of the original.
+    cold = target.cold(tree, "git -C \"$1\" update-index -q --refresh").toString();
+    timed("git_status_cold", report, "git", "-C", cold, "status", "--short");
   }
 
   private void commitArchive(String repository) throws IOException, InterruptedException {
