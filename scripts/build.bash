@@ -15,16 +15,21 @@ is_built() {
 
 has_csi_driver() { compgen -G "$root/target/distfs/lib/distfs-csi-*.jar" >/dev/null; }
 
-# Builds what a mount and `distfs` need, without tests and lint; with argument `csi` also the CSI driver.
+has_benchmarks() { [[ -d $root/benchmarks/target/classes ]]; }
+
+# Builds what a mount and `distfs` need, without tests and lint; with argument `csi` also the CSI driver,
+# with `benchmarks` also those.
 # A driver or benchmarks from an earlier build are rebuilt too, so that they neither vanish nor go stale.
-build_if_needed() { # mount|csi
+build_if_needed() { # mount|csi|benchmarks
   local log=$root/target/quickstart-build.log modules=packaging began=$SECONDS
   local -a options=(-B -T 2 -DskipLint -Dmaven.test.skip=true)
-  if has_csi_driver || [[ $1 == mount ]]; then
-    is_built && return 0
-  fi
+  case $1 in
+    mount) is_built && return 0 ;;
+    csi) has_csi_driver && is_built && return 0 ;;
+    benchmarks) has_benchmarks && is_built && return 0 ;;
+  esac
   has_csi_driver || [[ $1 == csi ]] || options+=(-DskipCsi)
-  [[ ! -d $root/benchmarks/target/classes ]] || modules+=,benchmarks
+  if has_benchmarks || [[ $1 != mount ]]; then modules+=,benchmarks; fi
   ensure_maven
   mkdir -p "$root/target"
   say "Building; Maven downloads missing libraries first. The whole output is in $log"

@@ -32,6 +32,7 @@ make_base() ( # DIRECTORY
 make_image() { # TREE BASE ARCHIVE
   local base=$2 directory=$work/image
   local log=$directory/build.log
+  local -a jars
   mkdir -p "$directory/classes" # Jib insists on it
   if [[ -z $base ]]; then
     install_packages mmdebstrap
@@ -40,9 +41,11 @@ make_image() { # TREE BASE ARCHIVE
     base=tar://$directory/base.tar
   fi
   say "Making the image"
+  jars=("$1"/lib/*.jar)
   ensure_maven
   mvn -B -f "$root/packaging/image/pom.xml" jib:buildTar "-Dimage.work=$directory" "-Dimage.tree=$1" \
     "-Dimage.base=$base" "-Dimage.tag=$(product_version)" "-Dimage.architecture=$architecture" \
+    "-Dimage.time=$(date -u -r "${jars[0]}" +%FT%TZ)" \
     -Djib.disableUpdateChecks=true -Djib.useOnlyProjectCache=true &>"$log" || image_failed Jib "$log"
   mv "$directory/jib-image.tar" "$3"
 }

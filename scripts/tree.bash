@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # The folder that packages hold, for one architecture. Sourced by ./package.
 #
-#   bin/ lib/ native/ runtime/   what runs; /usr/lib/distfs once installed
-#   etc/distfs/ systemd/ share/  configuration, units, man pages, completion, the Helm chart, licences
+#   aot/ bin/ lib/ native/ runtime/  what runs; /usr/lib/distfs once installed
+#   etc/distfs/ systemd/ share/      configuration, units, man pages, completion, the Helm chart, licences
 
 # What the jars use of Java; jdeps cannot tell, for it neither sees what is looked up by name nor takes
 # jars with and without module descriptions together. Without java.naming logback does not start.
@@ -10,11 +10,13 @@ readonly RUNTIME_MODULES=java.base,java.logging,java.management,java.naming,java
 
 assemble_tree() { # TREE ARCHITECTURE
   local tree=$1
-  mkdir -p "$tree"/{etc/distfs,systemd,share/doc/distfs,share/distfs}
+  mkdir -p "$tree"/{aot,etc/distfs,systemd,share/doc/distfs,share/distfs}
   cp -r "$root/bin" "$root"/target/distfs/{lib,native} "$tree/"
   rm -r "$tree/bin/completion"
   keep_natives_of "$tree" "$2"
   make_runtime "$tree/runtime"
+  # An AOT cache is valid only while the jars keep their times, and an image gives all files the same.
+  touch -r "$tree/lib" "$tree"/lib/*.jar
 
   # The one key that has no default is where the service may write.
   sed 's|^#data:$|data: /var/lib/distfs/server|' "$root/conf/server.yaml" >"$tree/etc/distfs/server.yaml"

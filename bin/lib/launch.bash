@@ -7,6 +7,8 @@ launch_folder=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")
 source "$launch_folder/java.bash"
 # shellcheck source=bin/lib/limits.bash
 source "$launch_folder/limits.bash"
+# shellcheck source=bin/lib/aot.bash
+source "$launch_folder/aot.bash"
 
 # Prints the folder that holds lib/ and native/; fails with what to do where there is none.
 distribution_folder() {
@@ -115,6 +117,7 @@ staying+=(
 # Becomes the JVM: the process id of the caller is the one to signal and to wait for. The variable
 # `subcommands`, where set, has those with a class archive of their own, by blanks. Other runs use the
 # archive of the program called with `usual_argument`. `more_jars` names a further directory in lib/.
+# `is_trained` is set if the program may have an AOT cache, which replaces the archive.
 launch() {
   local name=$1 main=$2 home release folder archive
   local -a options=()
@@ -167,7 +170,11 @@ launch() {
   options+=("-Dlogback.configurationFile=logback-$name.xml")
   # Start-up: loaded classes are kept between runs, in an archive that the JVM writes when it ends and
   # checks against its own version and the class path. DISTFS_CLASS_ARCHIVE=off goes without.
-  if [[ ${DISTFS_CLASS_ARCHIVE:-on} != off ]] &&
+  if [[ ${DISTFS_JAVA_OPTS-} == *-XX:AOT* ]]; then
+    : # the caller decides, and the JVM does not start with an archive as well
+  elif [[ ${is_trained-} ]] && archive=$(usable_aot_cache "$name" "$folder" "$home"); then
+    options+=("-XX:AOTCache=$archive" "${aot_options[@]}")
+  elif [[ ${DISTFS_CLASS_ARCHIVE:-on} != off ]] &&
     archive=$(class_archive "$name" "$folder" "$@"); then
     if [[ ! -e $archive ]]; then # a draft, which the program keeps or not: see ClassArchive.java
       options+=("-Ddistfs.missingClassArchive=$archive")
@@ -201,11 +208,14 @@ launch() {
   # In a folder that was removed meanwhile the JVM would not start.
   pwd -P >/dev/null 2>&1 || cd /
 
+  # An AOT cache needs the order that it was trained with. The JVM would expand * in the directory's order.
+  local class_path
+  printf -v class_path '%s:' "$folder"/lib/*.jar ${more_jars:+"$folder/lib/$more_jars/*"}
   local -a more=()
   read -ra more <<<"${DISTFS_JAVA_OPTS-}"
   # The options go through a pipe, as what bash makes of a text of up to 64 KiB: `ps` shows the
   # program's name and arguments, and nothing has to be written anywhere.
   local from
-  exec {from}<<<"$(argument_lines "${options[@]}" "${more[@]}" -cp "$folder/lib/*${more_jars:+:$folder/lib/$more_jars/*}" "$main")"
+  exec {from}<<<"$(argument_lines "${options[@]}" "${more[@]}" -cp "${class_path%:}" "$main")"
   exec -a "$name" "$home/bin/java" "@/proc/self/fd/$from" "$@"
 }

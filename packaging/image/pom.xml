@@ -31,6 +31,8 @@
           </to>
           <container>
             <format>OCI</format>
+            <!-- That of the jars during the training, or the JVM would ignore the AOT caches. -->
+            <filesModificationTime>${image.time}</filesModificationTime>
             <entrypoint>INHERIT</entrypoint>
             <args>
               <arg>distfs</arg>

@@ -11,13 +11,18 @@ public record BuiltPackages(Path debian, Path archive) {
   /** Most of it is linking a Java runtime and packing. */
   private static final Duration BUILD_MAX = Duration.ofMinutes(20);
 
-  /** Builds both into a folder. */
+  /** Builds both into a folder, without AOT caches unless the options ask for them. */
   public static BuiltPackages in(Path folder, String... options) throws IOException {
     Shell.Output built =
         Shell.run(
             BUILD_MAX,
             Stream.concat(
-                    Stream.of(Checkout.file("package").toString(), "--output", folder.toString()),
+                    Stream.of(
+                        Checkout.file("package").toString(),
+                        "--output",
+                        folder.toString(),
+                        "--training",
+                        "0"),
                     Stream.of(options))
                 .toList());
     if (built.status() != 0) {

@@ -40,7 +40,7 @@ class PackageIT {
 
   @BeforeAll
   static void build() throws IOException {
-    BuiltPackages built = BuiltPackages.in(folder);
+    BuiltPackages built = BuiltPackages.in(folder, "--training", "1");
     root = folder.resolve("root");
     Shell.ok(List.of("dpkg-deb", "-x", built.debian().toString(), root.toString()));
     Shell.ok(List.of("dpkg-deb", "-e", built.debian().toString(), root + "/DEBIAN"));
@@ -172,9 +172,23 @@ class PackageIT {
 
   /** 240 MiB of libraries for other machines are in RocksDB's jar alone. */
   @Test
-  void exceptForJavaItTakesLessThan100Mib() {
-    String command = "du -s -B1 --exclude=runtime '%s/usr' | cut -f1".formatted(root);
+  void exceptForJavaAndItsCachesItTakesLessThan100Mib() {
+    String command = "du -s -B1 --exclude=runtime --exclude=aot '%s/usr' | cut -f1".formatted(root);
     assertThat(Long.parseLong(Shell.bash(command).strip())).isLessThan(100 * MIB);
+  }
+
+  @Test
+  void theAotCachesTakeLessThan180Mib() {
+    String command = "du -s -B1 '%s/usr/lib/distfs/aot' | cut -f1".formatted(root);
+    assertThat(Long.parseLong(Shell.bash(command).strip())).isLessThan(180 * MIB);
+  }
+
+  /** They were trained in another directory. */
+  @ParameterizedTest
+  @ValueSource(strings = {"distfs-mount", "distfs-server"})
+  void javaAcceptsTheAotCache(String program) {
+    String command = "DISTFS_JAVA_OPTS=-Xlog:aot '%s/usr/bin/%s' -V".formatted(root, program);
+    assertThat(Shell.bash(command)).contains("Using AOT-linked classes: true");
   }
 
   /** Whichever JDK builds: Debian's comes with 700 MiB of debugging symbols. */
@@ -186,13 +200,18 @@ class PackageIT {
 
   /**
    * An upgrade takes away the jars of what goes on running. They stay open, since something looks
-   * through all of them at each start; the second time, Java has its classes from an archive.
+   * through all of them at each start; the second time, Java has its classes from an AOT cache, or
+   * from a class archive if it may not trust the cache.
    */
-  @Test
-  void runsOnItsOwnJavaAndOutlivesItsFiles() {
+  @ParameterizedTest
+  @ValueSource(strings = {"aot", "jsa"})
+  void runsOnItsOwnJavaAndOutlivesItsFiles(String archive) {
     Shell.bash(
         """
         cd '%s'
+        archive=%s
+        rm -rf data made.json
+        [[ $archive == aot ]] || chmod g+w root/usr/lib/distfs/aot
         export CACHE_DIRECTORY=$PWD/cache PATH=$PWD/root/usr/bin:$PATH
         servers=127.0.0.1:%d
         printf 'data: %%s\\nlisten: %%s\\ncapacity: 1GiB\\n' "$PWD/data" "$servers" >server.yaml
@@ -210,12 +229,13 @@ class PackageIT {
           wait $server
           rm server.log
         }
-        trap 'umount -l mnt 2>/dev/null || true; kill $server 2>/dev/null || true' EXIT
+        trap 'chmod g-w root/usr/lib/distfs/aot; umount -l mnt 2>/dev/null || true; kill $server 2>/dev/null || true' EXIT
         start
         cp -r root/etc mnt/
         stop
-        await compgen -G 'cache/distfs-mount.*.jsa.*'
+        [[ $archive == aot ]] || await compgen -G 'cache/distfs-mount.*.jsa.*'
         start
+        grep -q "/distfs-server\\..*\\.$archive" /proc/$server/maps
         for process in $server $(pgrep -f "io.distfs.mount.*$servers"); do
           ls -l /proc/$process/fd >open
           for jar in root/usr/lib/distfs/lib/*.jar; do grep -qF "$jar" open; done
@@ -229,7 +249,7 @@ class PackageIT {
         grep -E 'NoClassDefFound|ClassNotFound' mount.log && exit 1
         mv gone root/usr/lib/distfs/lib
         """
-            .formatted(folder, Ports.free(1).getFirst()));
+            .formatted(folder, archive, Ports.free(1).getFirst()));
   }
 
   private static String manPage(String name) throws IOException {
