@@ -1,6 +1,8 @@
 package io.distfs.client.call;
 
 import io.distfs.shared.cluster.HostPort;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
 import io.distfs.shared.message.AwaitLease;
 import io.distfs.shared.message.AwaitRecall;
 import io.distfs.shared.message.Command;
@@ -38,6 +40,12 @@ public interface LeaseCalls {
   default CompletableFuture<Void> reportEvicted(
       HostPort to, LeasesEvicted message, Duration deadline) {
     return CompletableFuture.completedFuture(null);
+  }
+
+  /** Asks for the recall of others' read leases, and waits briefly for their release. Optional. */
+  default CompletableFuture<Void> recallReaders(
+      HostPort to, AwaitLease message, Duration deadline) {
+    return CompletableFuture.failedFuture(new FsException(Errno.EOPNOTSUPP, "no early recalls"));
   }
 
   /** Waits until others have given leases back; the answer comes late. */

@@ -122,6 +122,11 @@ public final class RpcServerCalls implements ServerCalls, LeaseCalls {
   }
 
   @Override
+  public CompletableFuture<Void> recallReaders(HostPort to, AwaitLease message, Duration deadline) {
+    return rpc.question(to, MetadataRpcs.RECALL_READERS, message, deadline).thenAccept(_ -> {});
+  }
+
+  @Override
   public CompletableFuture<Void> awaitLease(HostPort to, AwaitLease message, Duration deadline) {
     return rpc.question(to, MetadataRpcs.AWAIT_LEASE, message, deadline).thenAccept(_ -> {});
   }

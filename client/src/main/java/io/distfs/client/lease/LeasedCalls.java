@@ -44,6 +44,8 @@ public final class LeasedCalls implements MetaCalls {
   /** More than the leader holds such an answer back. */
   private static final Duration AWAIT_LIMIT = Duration.ofMillis(AwaitLease.MILLIS_MAX + 2000);
 
+  private static final Duration READERS_LIMIT = Duration.ofSeconds(2);
+
   private final MetaCalls plain;
   private final LeaseCalls leased;
   private final HeldLeases held;
@@ -210,6 +212,19 @@ public final class LeasedCalls implements MetaCalls {
           return outcome(to, command, reply, asked);
         },
         () -> plainly(to, command, deadline));
+  }
+
+  /** A failure, as on servers up to version 0.3, only leaves the recalls to each change. */
+  @Override
+  public CompletableFuture<Boolean> recallReaders(HostPort to, List<InodeId> inodes) {
+    SessionId session = held.session();
+    if (session == null) {
+      return CompletableFuture.completedFuture(false);
+    }
+    var wanted = inodes.stream().map(inode -> new AwaitLease.Wanted(inode, false)).toList();
+    return leased
+        .recallReaders(to, new AwaitLease(session, wanted), READERS_LIMIT)
+        .handle((_, thrown) -> thrown == null);
   }
 
   private CompletableFuture<Outcome> plainly(HostPort to, Command command, Duration deadline) {

@@ -13,6 +13,7 @@ import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Command;
+import io.distfs.shared.message.InodeVersion;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Result;
@@ -181,6 +182,21 @@ public final class MetaSession {
           return make.apply(new InodeId(inode.getAsLong()));
         },
         clock.runningNanos() + deadline.toNanos());
+  }
+
+  /**
+   * Internal: has other sessions' read leases recalled, and then submits the claim.
+   *
+   * @param otherwise the result if no recall is possible
+   */
+  public CompletableFuture<Outcome> claimAfterRecall(Mutation.Claim claim, Outcome otherwise) {
+    HostPort to = leaders.known();
+    CompletableFuture<Outcome> unchanged = CompletableFuture.completedFuture(otherwise);
+    return to == null
+        ? unchanged
+        : calls
+            .recallReaders(to, claim.inodes().stream().map(InodeVersion::inode).toList())
+            .thenComposeAsync(areRecalled -> areRecalled ? submit(claim) : unchanged, background);
   }
 
   /** Internal: sends a mutation once, outside the session's sequence, and ignores its outcome. */

@@ -4,6 +4,7 @@ import io.distfs.client.behind.WriteBehind;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.clock.Deadline;
 import io.distfs.client.lease.WriteLeases;
+import io.distfs.client.meta.MetaSession;
 import io.distfs.client.meta.MetadataClient;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -27,6 +28,7 @@ import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
@@ -49,6 +51,9 @@ final class Claimer implements ClaimWalk.Owner {
   /** The caller waits, so a slow link gets fewer pages. */
   private static final Duration READING_MAX = Duration.ofSeconds(1);
 
+  /** Removals claim far ahead, but a wrong recall costs other mounts their cached pages. */
+  private static final int REMOVALS_PER_RECALL = 4;
+
   private final MetadataClient metadata;
   private final WriteBehind behind;
   private final WriteLeases leases;
@@ -62,6 +67,9 @@ final class Claimer implements ClaimWalk.Owner {
   private final UpdatePredictor updates = new UpdatePredictor();
   private final RandomOrderPredictor randomOrder = new RandomOrderPredictor();
   private volatile @Nullable ClaimWalk walk;
+
+  /** How many inodes the current claim may still take from other mounts' caches. */
+  private final AtomicInteger recallsLeft = new AtomicInteger();
 
   Claimer(MetadataClient metadata, WriteBehind behind, Resolver resolver, ClientClock clock) {
     this.metadata = metadata;
@@ -116,6 +124,7 @@ final class Claimer implements ClaimWalk.Owner {
     Answer.Listing listing = resolver.list(parent, 0, Query.PAGE_MAX);
     if (listing.entries().stream().anyMatch(entry -> entry.inode().equals(victim.inode()))) {
       record(_ -> removals.claiming(parent, listing.parent()));
+      recallsLeft.set(count.getAsInt() / REMOVALS_PER_RECALL);
       ClaimWalk begun = new ClaimWalk(metadata, leases, resolver, this, count.getAsInt());
       begun.begin(leases.isHeld(victim.inode()) ? listing.directory() : victim, listing);
       walk = begun;
@@ -182,6 +191,7 @@ final class Claimer implements ClaimWalk.Owner {
     List<InodeId> inodes = wanted.stream().map(InodeVersion::inode).toList();
     record(_ -> updates.claiming(inodes));
     metadata.requireServers();
+    recallsLeft.set(wanted.size());
     sendAndWait(wanted);
     if (inodes.stream().noneMatch(leases::isHeld)) {
       record(updates::refused);
@@ -202,6 +212,7 @@ final class Claimer implements ClaimWalk.Owner {
     metadata.requireServers();
     // All queries first: the leases of the first page would otherwise age meanwhile.
     List<InodeVersion> wanted = unleasedFiles(directory);
+    recallsLeft.set(0); // few of them may be changed
     sendAndWait(wanted);
     List<InodeId> inodes = wanted.stream().map(InodeVersion::inode).toList();
     record(_ -> randomOrder.claimed(inodes));
@@ -256,7 +267,21 @@ final class Claimer implements ClaimWalk.Owner {
 
   @Override
   public CompletableFuture<Outcome> send(List<InodeVersion> inodes) {
-    return metadata.session().submit(new Mutation.Claim(inodes));
+    MetaSession session = metadata.session();
+    return session
+        .submit(new Mutation.Claim(inodes))
+        .thenCompose(outcome -> retryAfterRecall(session, inodes, outcome));
+  }
+
+  /** A claim takes only free leases. Recalling the others together saves a recall per change. */
+  private CompletableFuture<Outcome> retryAfterRecall(
+      MetaSession session, List<InodeVersion> claimed, Outcome outcome) {
+    List<InodeVersion> refused = claimed.stream().filter(one -> !leases.has(one.inode())).toList();
+    int allowed = recallsLeft.getAndUpdate(left -> Math.max(0, left - refused.size()));
+    List<InodeVersion> wanted = refused.subList(0, Math.min(allowed, refused.size()));
+    return outcome.errno() == Errno.OK && wanted.size() > 1
+        ? session.claimAfterRecall(new Mutation.Claim(wanted), outcome)
+        : CompletableFuture.completedFuture(outcome);
   }
 
   /** Calls a predictor under the lock, with the time in nanoseconds. */

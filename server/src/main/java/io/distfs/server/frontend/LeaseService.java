@@ -125,6 +125,7 @@ public final class LeaseService {
     routes.handle(MetadataRpcs.RECALLED, this::recalled);
     routes.handle(MetadataRpcs.LEASES_EVICTED, this::evicted);
     routes.handle(MetadataRpcs.AWAIT_LEASE, this::awaitLease);
+    routes.handle(MetadataRpcs.RECALL_READERS, this::recallReaders);
   }
 
   /** {@code LEASED_KEEP_ALIVE}: behind a read barrier, as {@link SessionService#keepAlive}. */
@@ -308,6 +309,15 @@ public final class LeaseService {
       call.responder().afterWhile(DELEGATION_POLL_NANOS, () -> call.reply(Empty.MESSAGE));
     } else if (isServed(call.responder())) {
       desk.line().await(wish, call, nanoClock.getAsLong());
+      desk.lookSoon();
+    }
+  }
+
+  /** {@code RECALL_READERS}. */
+  private void recallReaders(AwaitLease wish, Call<Empty> call) {
+    sessions.requireOwner(call.request(), wish.session());
+    if (isServed(call.responder())) {
+      desk.line().awaitReaders(wish, call, nanoClock.getAsLong());
       desk.lookSoon();
     }
   }

@@ -7,24 +7,66 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells which inodes change hands after each single change: a lease of such a one would only be in
- * the way of the next to come. Inodes are spread by hash; two that share a place are not found out.
- * Not thread-safe.
+ * Tells on which inodes sessions alternate: after each single change, another session reads or
+ * changes the inode. A lease of such a one would only be recalled. This is advice, on which no
+ * guarantee depends. Inodes are spread by hash; two that share a place are not found out. Not
+ * thread-safe.
  */
 final class HandOvers {
   /** After so many in a row the next is expected. */
   private static final int IN_A_ROW = 4;
+
+  /**
+   * Then the count restarts. Beside a polling reader, only a lease shows that a writer has become
+   * fast enough to use it.
+   */
+  private static final int IN_A_ROW_MAX = 256;
+
+  /** More queries between two changes cost more than a recall. */
+  private static final int UNLEASED_QUERIES_MAX = 16;
 
   /** Between changes that are further apart a recall does not count. */
   private static final long APART_NANOS_MAX = 250_000_000L;
 
   private static final int PLACES = 1 << 12;
 
-  private final @Nullable Last[] last = new Last[PLACES];
+  private final @Nullable Turn[] last = new Turn[PLACES];
 
-  private record Last(InodeId inode, SessionId by, long atNanos, int handOvers) {
-    boolean isRecent(long nowNanos) {
-      return nowNanos - atNanos < APART_NANOS_MAX;
+  /** The last synchronous change of an inode, and what has followed it. */
+  private static final class Turn {
+    final InodeId inode;
+    final SessionId by;
+    final long atNanos;
+    int handOvers;
+
+    /** Whether the previous change was another session's. */
+    boolean isOfNewChanger;
+
+    /** Whether another session has queried the inode since. */
+    boolean isRead;
+
+    /** Whether the change was one of directory entries. */
+    boolean isOfEntries;
+
+    int unleasedQueries;
+
+    /** Of a directory: the inode that this change has created. */
+    @Nullable Turn child;
+
+    /** Of a directory: a new file has had more writes than the one that was expected. */
+    boolean hasBusyFiles;
+
+    /** Of a new file in such a directory: its changes so far, the creation included. */
+    int earlyChanges;
+
+    Turn(InodeId inode, SessionId by, long atNanos) {
+      this.inode = inode;
+      this.by = by;
+      this.atNanos = atNanos;
+    }
+
+    boolean alternates() {
+      return handOvers >= IN_A_ROW;
     }
   }
 
@@ -32,33 +74,95 @@ final class HandOvers {
   List<InodeId> changed(Entrant landed, long nowNanos) {
     List<InodeId> passedOn = new ArrayList<>();
     for (InodeId inode : landed.change().inodes()) {
-      Last before = of(inode);
-      int handOvers =
-          before != null && !before.by.equals(landed.by()) && before.isRecent(nowNanos)
-              ? Math.min(IN_A_ROW, before.handOvers + 1)
-              : 0;
-      last[place(inode)] = new Last(inode, landed.by(), nowNanos, handOvers);
-      if (handOvers == IN_A_ROW) {
+      Turn before = recent(inode, nowNanos);
+      if (before != null && isEarlyChange(before, landed.by())) {
+        // A new file is written once before it is read. After a second write it gets its lease.
+        before.handOvers = ++before.earlyChanges > 2 ? 0 : before.handOvers;
+        continue;
+      }
+      Turn turn = begin(inode, landed.by(), nowNanos);
+      if (before != null && (before.isRead || !before.by.equals(turn.by))) {
+        turn.handOvers = (before.handOvers + 1) % IN_A_ROW_MAX;
+        turn.isOfNewChanger = !before.by.equals(turn.by);
+        turn.isOfEntries =
+            landed.change().entries().stream().anyMatch(entry -> entry.directory().equals(inode));
+        landed.change().created().forEach(created -> created(created, before, turn));
+      }
+      if (turn.alternates() && turn.isOfNewChanger) {
         passedOn.add(inode);
       }
     }
     return passedOn;
   }
 
+  private static boolean isEarlyChange(Turn turn, SessionId by) {
+    return turn.earlyChanges > 0 && !turn.isRead && turn.by.equals(by);
+  }
+
+  /** A new file is expected to be handed over if the directory's previous one was. */
+  private void created(InodeId inode, Turn before, Turn directory) {
+    Turn sibling = before.child;
+    directory.hasBusyFiles = before.hasBusyFiles || (sibling != null && sibling.earlyChanges > 2);
+    Turn child = begin(inode, directory.by, directory.atNanos);
+    child.earlyChanges = 1;
+    if (directory.alternates() && !directory.hasBusyFiles && sibling != null && sibling.isRead) {
+      child.handOvers = IN_A_ROW;
+    }
+    directory.child = child;
+  }
+
+  private Turn begin(InodeId inode, SessionId by, long nowNanos) {
+    Turn turn = new Turn(inode, by, nowNanos);
+    last[place(inode)] = turn;
+    return turn;
+  }
+
+  /**
+   * A query is being answered. Returns whether to withhold a new read lease. That is never so for a
+   * file: a mount fills the kernel's pages only under a lease, and would ask until it has one.
+   */
+  boolean queried(InodeId inode, SessionId by, long nowNanos) {
+    Turn turn = recent(inode, nowNanos);
+    if (turn == null) {
+      return false;
+    }
+    boolean isOther = !turn.by.equals(by);
+    turn.isRead |= isOther;
+    if (!turn.alternates() || !turn.isOfEntries || !(isOther || turn.isOfNewChanger)) {
+      return false;
+    }
+    if (++turn.unleasedQueries > UNLEASED_QUERIES_MAX) {
+      turn.handOvers = 0;
+    }
+    return turn.alternates();
+  }
+
+  /** Whether one session changes the inode, and another reads it after each change. */
+  boolean isReadInTurn(InodeId inode, long nowNanos) {
+    Turn turn = recent(inode, nowNanos);
+    return turn != null && turn.alternates() && !turn.isOfNewChanger;
+  }
+
   boolean changesHands(InodeId inode, long nowNanos) {
-    Last known = of(inode);
-    return known != null && known.handOvers > 0 && known.isRecent(nowNanos);
+    Turn turn = recent(inode, nowNanos);
+    return turn != null && turn.handOvers > 0 && turn.isOfNewChanger;
   }
 
   /** Somebody had a use for a write lease. */
   void changedAhead(InodeId inode) {
-    if (of(inode) != null) {
+    Turn turn = of(inode);
+    if (turn != null && turn.earlyChanges == 0) { // a new file's is kept for its directory
       last[place(inode)] = null;
     }
   }
 
-  private @Nullable Last of(InodeId inode) {
-    Last there = last[place(inode)];
+  private @Nullable Turn recent(InodeId inode, long nowNanos) {
+    Turn turn = of(inode);
+    return turn != null && nowNanos - turn.atNanos < APART_NANOS_MAX ? turn : null;
+  }
+
+  private @Nullable Turn of(InodeId inode) {
+    Turn there = last[place(inode)];
     return there != null && there.inode.equals(inode) ? there : null;
   }
 

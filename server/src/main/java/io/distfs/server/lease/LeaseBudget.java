@@ -35,7 +35,7 @@ final class LeaseBudget {
   private final LeaseHolders holders;
   private final Outbox outbox;
 
-  /** Those at the last tick, and those for evictions since. */
+  /** Those at the last tick, and the optional ones since. */
   private long openRecalls;
 
   private long evictionCount;
@@ -75,6 +75,17 @@ final class LeaseBudget {
     }
     openRecalls += outbox.count() - before;
     evictionCount += outbox.count() - before;
+    return true;
+  }
+
+  /** Recalls leases that no change waits for yet; false if too many recalls are open. */
+  boolean recallEarly(List<LeaseSession> readers, InodeId inode, long nowNanos) {
+    if (openRecalls >= OPEN_RECALLS_MAX) {
+      return false;
+    }
+    long before = outbox.count();
+    readers.forEach(reader -> outbox.recallForChange(reader, inode, false, nowNanos));
+    openRecalls += outbox.count() - before;
     return true;
   }
 

@@ -379,6 +379,21 @@ public final class LeaseTable {
     outbox.cancel(session);
   }
 
+  /** The inodes of a query's response that are worth a lease: not those that alternate. */
+  public Told worthLeasing(Told told, long nowNanos) {
+    LeaseSession session = sessions.get(told.session());
+    List<InodeId> kept = new ArrayList<>(told.inodes().size());
+    for (InodeId inode : told.inodes()) {
+      if (handOvers.queried(inode, told.session(), nowNanos)
+          && (session == null || !holders.has(inode, session.holder))) {
+        askers.fulfil(inode, told.session());
+      } else {
+        kept.add(inode);
+      }
+    }
+    return new Told(told.session(), kept, told.index());
+  }
+
   /** Somebody is told of inodes: what it may believe of them from now on. */
   public List<Lease> look(Told told, long nowNanos) {
     LeaseSession session = sessions.get(told.session());
@@ -445,7 +460,8 @@ public final class LeaseTable {
       if (remembered.contains(inode)
           && writers.other(by, inode) == null
           && conflicting(by, inode, true).isEmpty()
-          && !askers.isOthers(inode, by)) {
+          && !askers.isOthers(inode, by)
+          && !handOvers.isReadInTurn(inode, nowNanos)) {
         long namedMillis = Math.ceilDiv(believed.leftNanos(by, inode, nowNanos), NANOS_PER_MILLI);
         leases.add(new Lease(inode, Lease.Kind.WRITE, Math.toIntExact(namedMillis)));
         writable.add(inode);
@@ -606,6 +622,20 @@ public final class LeaseTable {
       recent.changed(one.inode(), entrant.by(), index);
       wishes.fulfil(one.inode(), entrant.by());
     }
+  }
+
+  /**
+   * Recalls the read leases of others on an inode that a session may change soon. As that is a
+   * guess, it leaves writers and late sessions alone, and does not pause grants.
+   *
+   * @return whether a release is worth waiting for
+   */
+  public boolean recallReaders(SessionId by, InodeId inode, long nowNanos) {
+    List<LeaseSession> readers = conflicting(by, inode, false);
+    return !readers.isEmpty()
+        && writers.other(by, inode) == null
+        && readers.stream().allMatch(reader -> reader.lateNanos(nowNanos) < LATE_NANOS)
+        && budget.recallEarly(readers, inode, nowNanos);
   }
 
   /** Downgrades write leases. Nothing waits for that, so it never ends a stale session. */

@@ -252,10 +252,12 @@ public final class LeaseDesk {
   public GrantedLeases granted(Told told) {
     GrantedLeases granted =
         leases.with(
-            table ->
-                new GrantedLeases(
-                    table.generation(told.session()),
-                    leases.look(table, told, nanoClock.getAsLong())));
+            table -> {
+              long now = nanoClock.getAsLong();
+              return new GrantedLeases(
+                  table.generation(told.session()),
+                  leases.look(table, table.worthLeasing(told, now), now));
+            });
     if (!gate.isIdle()) {
       lookSoon(); // a change may have given way to this
     }

@@ -1,6 +1,7 @@
 package io.distfs.server.metadata;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.distfs.server.lease.LeaseTable;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.AwaitLease;
@@ -34,6 +35,9 @@ public final class RecallLine {
   private static final long LISTENING_NANOS = TimeUnit.MILLISECONDS.toNanos(AwaitRecall.MILLIS_MAX);
   private static final long WAITING_NANOS = TimeUnit.MILLISECONDS.toNanos(AwaitLease.MILLIS_MAX);
 
+  /** The session can do without these leases, so a reader that has just paused costs little. */
+  private static final long READERS_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
   private final Leases leases;
   private final ReentrantLock lock = Scheduler.current().newLock();
 
@@ -45,7 +49,13 @@ public final class RecallLine {
 
   private record Listener(Call<AwaitRecall.Reply> call, long sinceNanos) {}
 
-  private record Wait(AwaitLease wish, Call<Empty> call, long sinceNanos) {}
+  private record Wait(Condition condition, Call<Empty> call, long untilNanos) {}
+
+  /** Recalls what a wait needs, and tells whether it is over. */
+  @FunctionalInterface
+  private interface Condition {
+    boolean isMet(LeaseTable table, long nowNanos);
+  }
 
   RecallLine(Leases leases) {
     this.leases = leases;
@@ -71,18 +81,42 @@ public final class RecallLine {
 
   /** A session waits until nobody else has a lease of what it wants to change. */
   public void await(AwaitLease wish, Call<Empty> call, long nowNanos) {
+    add(new Wait((table, now) -> isFreeOrRecall(wish, table, now), call, nowNanos + WAITING_NANOS));
+  }
+
+  private static boolean isFreeOrRecall(AwaitLease wish, LeaseTable table, long nowNanos) {
+    // The gate has already recalled the content leases that the change needs.
+    boolean isFree = table.isFree(wish.session(), wish.wanted(), List.of(), nowNanos);
+    if (!isFree) {
+      table.clear(wish.session(), wish.wanted(), List.of(), nowNanos);
+    }
+    return isFree;
+  }
+
+  /** A session waits briefly for {@link LeaseTable#recallReaders}. */
+  public void awaitReaders(AwaitLease wish, Call<Empty> call, long nowNanos) {
+    List<AwaitLease.Wanted> left = new ArrayList<>(wish.wanted());
+    Condition areReleased =
+        (table, now) -> {
+          left.removeIf(one -> !table.recallReaders(wish.session(), one.inode(), now));
+          return left.isEmpty();
+        };
+    add(new Wait(areReleased, call, nowNanos + READERS_NANOS));
+  }
+
+  private void add(Wait wait) {
     boolean taken;
     lock.lock();
     try {
       taken = waits.size() < WAITS_MAX;
       if (taken) {
-        waits.add(new Wait(wish, call, nowNanos));
+        waits.add(wait);
       }
     } finally {
       lock.unlock();
     }
     if (!taken) {
-      call.fail(Errno.EAGAIN, WAITS_MAX + " changes wait for leases; try again");
+      wait.call().fail(Errno.EAGAIN, WAITS_MAX + " changes wait for leases; try again");
     }
   }
 
@@ -99,20 +133,10 @@ public final class RecallLine {
   /** Something was given back, or is to be, or time has passed. */
   void look(long nowNanos) {
     for (Wait wait : takeWaits()) {
-      Boolean free =
-          leases.with(
-              table -> {
-                AwaitLease wish = wait.wish();
-                // The gate has already recalled the content leases that the change needs.
-                boolean now = table.isFree(wish.session(), wish.wanted(), List.of(), nowNanos);
-                if (!now) {
-                  table.clear(wish.session(), wish.wanted(), List.of(), nowNanos);
-                }
-                return now;
-              });
+      Boolean free = leases.with(table -> wait.condition().isMet(table, nowNanos));
       if (free == null) {
         wait.call().redirect(null);
-      } else if (free || nowNanos - wait.sinceNanos() >= WAITING_NANOS) {
+      } else if (free || nowNanos - wait.untilNanos() >= 0) {
         wait.call().reply(Empty.MESSAGE);
       } else {
         putBack(wait);

@@ -78,6 +78,8 @@ public enum MessageKind {
   FLUSH_MOUNTS(39, Senders.MOUNTS, ReadOnly.ALLOW, Throttle.FLUSHES, Route.LEADER),
   /** A session asks the leader to recall leases that it no longer uses. */
   LEASES_EVICTED(40, Senders.MOUNTS, ReadOnly.ALLOW, Throttle.NONE, Route.LEADER),
+  /** A session asks the leader to recall the read leases of inodes that it may change soon. */
+  RECALL_READERS(41, Senders.MOUNTS, ReadOnly.DENY, Throttle.NONE, Route.LEADER),
   /** A mount tells the leader of its load. */
   MOUNT_REPORT(80, Senders.MOUNTS, ReadOnly.ALLOW, Throttle.QUERIES, Route.DIRECT),
   /** Asks the leader for sessions, locks and leases, without recalling any. */

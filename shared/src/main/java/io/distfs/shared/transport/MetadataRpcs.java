@@ -102,6 +102,12 @@ public final class MetadataRpcs {
           new WireCodec<>(RecallCodec::encodeWish, RecallCodec::decodeWish),
           WireCodec.EMPTY);
 
+  public static final Rpc<AwaitLease, Empty> RECALL_READERS =
+      new Rpc<>(
+          MessageKind.RECALL_READERS,
+          new WireCodec<>(RecallCodec::encodeWish, RecallCodec::decodeWish),
+          WireCodec.EMPTY);
+
   public static final Rpc<Empty, List<AwaitedMount>> FLUSH_MOUNTS =
       new Rpc<>(
           MessageKind.FLUSH_MOUNTS,
