@@ -346,6 +346,27 @@ class LeaseTableTest {
   }
 
   @Test
+  void anEarlyRecallPausesNoGrants() {
+    table.heard(READER, Generation.NONE, 0);
+    look(0);
+    assertThat(table.recallReaders(WRITER, INODE, 0)).isTrue();
+    answerRecall(READER);
+    assertThat(table.recallReaders(WRITER, INODE, 0)).isFalse();
+    assertThat(look(0)).hasSize(1);
+  }
+
+  @Test
+  void anEarlyRecallLeavesLateReadersAndWritersAlone() {
+    table.heard(READER, Generation.NONE, 0);
+    look(0);
+    assertThat(table.recallReaders(WRITER, INODE, 3 * SECOND)).isFalse();
+    table.written(READER, 7, List.of(INODE));
+    assertThat(table.recallReaders(WRITER, INODE, 0)).isFalse();
+    assertThat(table.recalled()).isEmpty();
+    assertThat(table.takeContended()).as("a guess must not end a stale session").isEmpty();
+  }
+
+  @Test
   void aSessionThatIsOverIsToBeToldNothing() {
     table.heard(READER, Generation.NONE, 0);
     look(0);

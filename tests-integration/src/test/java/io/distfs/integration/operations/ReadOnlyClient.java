@@ -142,7 +142,8 @@ public final class ReadOnlyClient {
             MessageKind.BLOCK_PIECE,
             MessageKind.BLOCK_BATCH,
             MessageKind.BLOCK_ABANDON,
-            MessageKind.AWAIT_LEASE)) {
+            MessageKind.AWAIT_LEASE,
+            MessageKind.RECALL_READERS)) {
       refused(Errno.EROFS, () -> ask(kind, ByteBuffer.allocate(0)));
     }
     refused(
