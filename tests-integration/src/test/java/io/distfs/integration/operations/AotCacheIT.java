@@ -13,15 +13,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which AOT cache a launcher uses. {@link PackageIT} trains real ones. */
 class AotCacheIT {
-  private static final String PRELUDE =
-      """
-      cd '%s'
-      umask 022
-      source bin/lib/launch.bash
-      java=$(find_java_home java)
-      cache=$(aot_cache_path distfs-server "$PWD/target/distfs" "$java")
-      """;
-
   @TempDir private Path checkout;
 
   /** A checkout of links to the jars, whose server has a damaged cache. */
@@ -39,7 +30,16 @@ class AotCacheIT {
   }
 
   private String run(String script) {
-    return Shell.bash(PRELUDE.formatted(checkout) + script);
+    return Shell.bash(
+        """
+        cd '%s'
+        umask 022
+        source bin/lib/launch.bash
+        java=$(find_java_home java)
+        cache=$(aot_cache_path distfs-server "$PWD/target/distfs" "$java")
+        %s
+        """
+            .formatted(checkout, script));
   }
 
   /** The server's flags and version, after a command. */
