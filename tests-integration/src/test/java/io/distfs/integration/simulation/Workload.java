@@ -5,6 +5,7 @@ import static io.distfs.integration.simulation.SimulatedKernel.ROOT;
 
 import io.distfs.integration.simulation.Scenario.Knob;
 import io.distfs.integration.simulation.SimulatedMount.Daemon;
+import io.distfs.rules.row.Records;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
@@ -179,8 +180,16 @@ final class Workload {
         }
         tree.run(step);
       } else if (!trees.isEmpty()) {
-        trees.get(step.detail() % trees.size()).compare(daemon.kernel, "f" + step.target() % 4);
+        peek(trees.get(step.detail() % trees.size()), "f" + step.target() % 4);
       }
+    }
+
+    private void peek(OwnTree other, String file) {
+      // Another kernel learns the ID of an uncommitted directory only from a lookup.
+      if (!other.isRemoved && new Records(cluster.witness.rows()).inode(other.directory) == null) {
+        InodeId _ = daemon.kernel.lookUp(treesDirectory, other.name);
+      }
+      other.compare(daemon.kernel, file);
     }
   }
 }
