@@ -72,9 +72,21 @@ public final class Suite {
     for (String group : GROUPS) {
       if (groups.contains(group)) {
         complete &= runGroup(group);
+        complete &= clearAfter(group);
       }
     }
     return complete;
+  }
+
+  // Also after a failure: the next group would find these files.
+  private boolean clearAfter(String group) throws InterruptedException {
+    try {
+      target.clear();
+      return true;
+    } catch (IOException e) {
+      report.failed(group, e);
+      return false;
+    }
   }
 
   // A benchmark group may fail in any way its tools fail; the report carries the reason.
@@ -92,7 +104,6 @@ public final class Suite {
         case "shared" -> shared();
         default -> throw new IllegalArgumentException("no such group: " + group);
       }
-      target.clear();
       return true;
     } catch (IOException e) {
       report.failed(group, e);
