@@ -28,6 +28,9 @@ final class HandOvers {
   /** Between changes that are further apart a recall does not count. */
   private static final long APART_NANOS_MAX = 250_000_000L;
 
+  /** A new file's creation and one write. After a second write it gets its lease. */
+  private static final int EARLY_CHANGES_MAX = 2;
+
   private static final int PLACES = 1 << 12;
 
   private final @Nullable Turn[] last = new Turn[PLACES];
@@ -65,6 +68,10 @@ final class HandOvers {
       this.atNanos = atNanos;
     }
 
+    boolean isBusyFile() {
+      return earlyChanges > EARLY_CHANGES_MAX;
+    }
+
     boolean alternates() {
       return handOvers >= IN_A_ROW;
     }
@@ -76,8 +83,10 @@ final class HandOvers {
     for (InodeId inode : landed.change().inodes()) {
       Turn before = recent(inode, nowNanos);
       if (before != null && isEarlyChange(before, landed.by())) {
-        // A new file is written once before it is read. After a second write it gets its lease.
-        before.handOvers = ++before.earlyChanges > 2 ? 0 : before.handOvers;
+        before.earlyChanges++;
+        if (before.isBusyFile()) {
+          before.handOvers = 0;
+        }
         continue;
       }
       Turn turn = begin(inode, landed.by(), nowNanos);
@@ -102,7 +111,7 @@ final class HandOvers {
   /** A new file is expected to be handed over if the directory's previous one was. */
   private void created(InodeId inode, Turn before, Turn directory) {
     Turn sibling = before.child;
-    directory.hasBusyFiles = before.hasBusyFiles || (sibling != null && sibling.earlyChanges > 2);
+    directory.hasBusyFiles = before.hasBusyFiles || (sibling != null && sibling.isBusyFile());
     Turn child = begin(inode, directory.by, directory.atNanos);
     child.earlyChanges = 1;
     if (directory.alternates() && !directory.hasBusyFiles && sibling != null && sibling.isRead) {

@@ -120,16 +120,6 @@ public final class RecallLine {
     }
   }
 
-  /** Whether somebody waits for leases of others. */
-  boolean isWaitedFor() {
-    lock.lock();
-    try {
-      return !waits.isEmpty();
-    } finally {
-      lock.unlock();
-    }
-  }
-
   /** Something was given back, or is to be, or time has passed. */
   void look(long nowNanos) {
     for (Wait wait : takeWaits()) {
