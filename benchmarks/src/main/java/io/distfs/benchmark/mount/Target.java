@@ -35,7 +35,9 @@ public record Target(Path directory, String coldCommand, @Nullable Path copier) 
     if (copier != null) {
       Path copy = Files.createTempDirectory(copier, "copy").resolve(entry.getFileName());
       // Not cp, which may share the blocks that the mount has cached.
-      String script = "tar -C \"$0\" -cf - \"${1##*/}\" | tar -C \"${1%/*}\" -xf -; " + repair;
+      // CephFS updates a directory's attributes late, for which tar exits with status 1.
+      String pack = "tar --warning=no-file-changed -C \"$0\" -cf - \"${1##*/}\" || (($? == 1))";
+      String script = "(" + pack + ") | tar -C \"${1%/*}\" -xf -; " + repair;
       run(List.of("bash", "-eo", "pipefail", "-c", script, copier.toString(), copy.toString()));
       cold = directory.resolve(copier.relativize(copy));
     }
