@@ -15,7 +15,7 @@ _distfs_words() {
 
 _distfs() {
   if ((COMP_CWORD == 1)); then
-    _distfs_words "status health events servers disks copies heal rebalance compact scrub get set info stat verify upgrade token keys generate-completion help
+    _distfs_words "status health events servers disks copies heal rebalance compact scrub get set info stat verify upgrade token keys audit generate-completion help
       migrate stores backup snapshot clone trash du quota bench doctor mounts locks top why metrics --help --version"
   elif ((COMP_CWORD == 2)) && [[ ${COMP_WORDS[1]} == token ]]; then
     _distfs_words "mount server list revoke --help"
@@ -57,6 +57,8 @@ _distfs() {
     _distfs_words "--server --wait --timeout --servers --json --help"
   elif [[ ${COMP_WORDS[1]} == events ]]; then
     _distfs_words "--last --servers --json --help"
+  elif [[ ${COMP_WORDS[1]} == audit ]]; then
+    _distfs_words "--since --key --servers --json --help"
   elif [[ ${COMP_WORDS[1]} == bench ]]; then
     _distfs_words "--size --files --threads --json --help"
   elif [[ ${COMP_WORDS[1]} == doctor ]]; then

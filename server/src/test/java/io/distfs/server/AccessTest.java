@@ -130,6 +130,25 @@ class AccessTest {
   }
 
   @Test
+  void auditLogHasEachActionOnceAndSurvivesARestart() {
+    Token token = token(Token.Role.MOUNT, 3600, 2);
+    cluster.addresses().forEach(server -> enrol(server, token, 1));
+    ask(new AdminRequest.RevokeToken(token.number()));
+    ask(new AdminRequest.RemoveKey(2));
+
+    cluster.ids().forEach(cluster::stop);
+    cluster.startAll();
+
+    assertThat(((AdminAnswer.Audit) ask(new AdminRequest.ListAudit(1))).entries())
+        .map(entry -> entry.action() + ": " + entry.detail())
+        .containsExactly(
+            "token-create: token 1 for a mount, valid for 1h, uses: 2",
+            "key-add: key 2 for a mount on host??31m, by token 1",
+            "token-revoke: token 1",
+            "key-remove: key 2 of host??31m");
+  }
+
+  @Test
   void whoIsRefusedIsToldTheRemedy() {
     Token once = token(Token.Role.MOUNT, 3600, 1);
     HostPort any = cluster.addresses().getFirst();

@@ -57,6 +57,7 @@ public final class DistfsMain {
           UpgradeCommand.class,
           TokenCommand.class,
           KeysCommand.class,
+          AuditCommand.class,
           BenchCommand.class,
           DoctorCommand.class);
 

@@ -75,8 +75,7 @@ final class QuotaCommand {
         options.tell("distfs: " + e.detail());
         return ExitCodes.USAGE;
       }
-      try (AdminSession session =
-          options.sessionForChanges(MountedDirectory.of(path), "distfs quota set")) {
+      try (AdminSession session = options.session(MountedDirectory.of(path), "distfs quota set")) {
         UsageRequests requests = new UsageRequests(session, options);
         requests.change(change);
         requests.awaitEnforced(change.values());

@@ -65,7 +65,7 @@ final class SetCommand implements Callable<Integer> {
     MountedDirectory directory = MountedDirectory.of(path);
     SettingsView view;
     long changedNanos;
-    try (AdminSession session = options.sessionForChanges(directory, "distfs set")) {
+    try (AdminSession session = options.session(directory, "distfs set")) {
       change(
           session,
           directory,
@@ -94,13 +94,13 @@ final class SetCommand implements Callable<Integer> {
       AdminSession session, MountedDirectory directory, Mutation.ChangeSettings change)
       throws IOException {
     try {
-      Result _ = session.metadata().mutate(change);
+      Result _ = session.change(change);
     } catch (FsException e) {
       String reason =
           switch (e.errno()) {
             case EBADMSG, EOPNOTSUPP ->
                 "the feature level is not enabled; upgrade all servers, then run 'distfs upgrade --now'";
-            case EROFS -> "snapshots are read-only";
+            case EROFS -> session.metadata().isReadOnly() ? e.detail() : "snapshots are read-only";
             case ESTALE -> "the directory was removed";
             case ENODEV -> throw new IOException(advice(directory, change.values()).refusal(), e);
             default -> throw e;

@@ -84,7 +84,7 @@ final class SnapshotCommand {
         return ExitCodes.USAGE;
       }
       MountedDirectory directory = MountedDirectory.of(path);
-      try (AdminSession session = options.sessionForChanges(directory, SESSION_NAME)) {
+      try (AdminSession session = options.session(directory, SESSION_NAME)) {
         List<AwaitedMount> unflushed =
             new SnapshotClient(session).take(directory.inode(), name, this::indexing).unflushed();
         String created = pathOf(directory, name);
@@ -185,7 +185,7 @@ final class SnapshotCommand {
       MountedDirectory directory = MountedDirectory.of(path);
       List<FileName> distinct = names.stream().distinct().toList();
       List<String> deleted = new ArrayList<>();
-      try (AdminSession session = options.sessionForChanges(directory, SESSION_NAME)) {
+      try (AdminSession session = options.session(directory, SESSION_NAME)) {
         for (FileName name : distinct) {
           try {
             new SnapshotClient(session).delete(directory.inode(), name);

@@ -146,9 +146,8 @@ final class TrashCommand {
     }
 
     private void request(MountedDirectory root, Duration age) throws IOException {
-      try (AdminSession session = options.sessionForChanges(root, "distfs trash empty")) {
-        Result _ =
-            session.metadata().mutate(new Mutation.Trash(new TrashChange.Empty(age.toSeconds())));
+      try (AdminSession session = options.session(root, "distfs trash empty")) {
+        Result _ = session.change(new Mutation.Trash(new TrashChange.Empty(age.toSeconds())));
       } catch (FsException e) {
         String reason =
             switch (e.errno()) {

@@ -82,7 +82,7 @@ final class UsageRequests {
   }
 
   void change(Mutation mutation) {
-    Result _ = explained(() -> session.metadata().mutate(mutation));
+    Result _ = explained(() -> session.change(mutation));
   }
 
   private Answer.Usage ask(Query query) {

@@ -11,6 +11,8 @@ import java.util.Locale;
 public final class Units {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm", Locale.ROOT);
+  private static final DateTimeFormatter TIME_TO_THE_SECOND =
+      DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT);
 
   private Units() {}
 
@@ -32,6 +34,11 @@ public final class Units {
   /** A point in time, to the minute. */
   public static String time(long epochSeconds, ZoneId zone) {
     return TIME.format(Instant.ofEpochSecond(epochSeconds).atZone(zone));
+  }
+
+  /** As {@link #time}, for the entries of a log. */
+  static String timeToTheSecond(long epochSeconds, ZoneId zone) {
+    return TIME_TO_THE_SECOND.format(Instant.ofEpochSecond(epochSeconds).atZone(zone));
   }
 
   /** An age in the unit that fits. */

@@ -1,6 +1,8 @@
 package io.distfs.client.admin;
 
 import io.distfs.shared.cluster.HostPort;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
 import io.distfs.shared.key.KeyId;
 import io.distfs.shared.key.Token;
 import io.distfs.shared.message.AdminAnswer;
@@ -57,6 +59,24 @@ public final class AccessClient implements AutoCloseable {
         case AdminAnswer.Keys(List<KnownKey> keys) -> all.addAll(keys);
         case AdminAnswer other -> throw unexpected(other);
       }
+    }
+  }
+
+  /** The first entries of the audit log whose numbers are above this one. */
+  public AdminAnswer.Audit audit(long after) {
+    try {
+      return switch (ask(new AdminRequest.ListAudit(after))) {
+        case AdminAnswer.Audit page -> page;
+        case AdminAnswer other -> throw unexpected(other);
+      };
+    } catch (FsException e) {
+      if (e.errno() != Errno.EBADMSG) {
+        throw e;
+      }
+      throw new FsException(
+          Errno.EOPNOTSUPP,
+          "the leader's version has no audit log; upgrade all servers, then run 'distfs upgrade --now'",
+          e);
     }
   }
 

@@ -14,7 +14,9 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.AwaitedMount;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.KeepAlive;
+import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Query;
+import io.distfs.shared.message.Result;
 import io.distfs.shared.runtime.RetryPolicy;
 import io.distfs.shared.transport.ClusterRpcs;
 import io.distfs.shared.transport.Identity;
@@ -109,6 +111,21 @@ public final class AdminSession implements AutoCloseable {
   /** Sends queries and mutations, with retries across failovers. */
   public MetadataClient metadata() {
     return metadata;
+  }
+
+  /**
+   * Sends a mutation, even with a read-only key, so that the audit log can record the attempt. The
+   * error is then that of {@link MetadataClient#requireWritable}.
+   */
+  public Result change(Mutation mutation) {
+    try {
+      return metadata.mutate(mutation);
+    } catch (FsException e) {
+      if (e.errno() == Errno.EROFS) {
+        metadata.requireWritable();
+      }
+      throw e;
+    }
   }
 
   /** The cluster's feature level. */

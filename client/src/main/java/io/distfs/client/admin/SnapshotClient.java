@@ -168,13 +168,13 @@ public final class SnapshotClient {
   }
 
   private long mutate(Mutation mutation) {
-    if (explained(() -> session.metadata().mutate(mutation)) instanceof Result.Granted snapshot) {
+    if (explained(() -> session.change(mutation)) instanceof Result.Granted snapshot) {
       return snapshot.first();
     }
     throw new FsException(Errno.EPROTO, "unexpected result of " + mutation);
   }
 
-  private static <T> T explained(Supplier<T> request) {
+  private <T> T explained(Supplier<T> request) {
     try {
       return request.get();
     } catch (FsException e) {
@@ -187,7 +187,10 @@ public final class SnapshotClient {
             case EMLINK ->
                 "the filesystem has " + SnapshotInfo.COUNT_MAX + " snapshots; delete some first";
             case ENOSPC -> "the servers have no space left for metadata";
-            case EROFS -> "the directory is itself in a snapshot";
+            case EROFS ->
+                session.metadata().isReadOnly()
+                    ? e.detail()
+                    : "the directory is itself in a snapshot";
             case ESTALE -> "the directory was removed";
             default -> throw e;
           };

@@ -69,6 +69,7 @@ public record CloseOrder(boolean awaitsAll, @Nullable InodeId resized, @Nullable
           Mutation.NoRoom _,
           Mutation.NotYet _,
           Mutation.ReadOnly _,
+          Mutation.Denied _,
           Mutation.ExpireSession _,
           Mutation.CollectOrphans _,
           Mutation.ReclaimDone _,

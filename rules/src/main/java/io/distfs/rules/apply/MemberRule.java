@@ -78,7 +78,7 @@ final class MemberRule {
   }
 
   /** The server of a data folder, whether it is in the map or waits. */
-  private static @Nullable ServerInfo ofFolder(Transition transition, UUID folder) {
+  static @Nullable ServerInfo ofFolder(Transition transition, UUID folder) {
     return all(transition).filter(server -> server.uuid().equals(folder)).findFirst().orElse(null);
   }
 

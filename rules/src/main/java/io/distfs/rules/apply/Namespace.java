@@ -3,6 +3,7 @@ package io.distfs.rules.apply;
 import io.distfs.rules.query.NamespaceReader;
 import io.distfs.rules.query.QuotaIndex;
 import io.distfs.rules.row.Applied;
+import io.distfs.rules.row.AuditRow;
 import io.distfs.rules.row.Containment;
 import io.distfs.rules.row.HotRecords;
 import io.distfs.rules.row.Keys;
@@ -48,6 +49,7 @@ public final class Namespace {
   private BitSet repetitions = new BitSet();
   private Map<InodeId, Long> churn = Map.of();
   private List<DataEvent> events = List.of();
+  private List<AuditRow> audited = List.of();
   private volatile int level;
 
   /**
@@ -147,6 +149,7 @@ public final class Namespace {
     quotaRecalls = transition.quotas().recalls();
     churn = transition.churn();
     events = transition.events();
+    audited = transition.audited();
     return outcomes;
   }
 
@@ -166,6 +169,11 @@ public final class Namespace {
   /** Those of the last entry. */
   public List<DataEvent> events() {
     return events;
+  }
+
+  /** The rows that the last entry added to the audit log. */
+  public List<AuditRow> audited() {
+    return audited;
   }
 
   /** The write leases to recall after the last entry. */

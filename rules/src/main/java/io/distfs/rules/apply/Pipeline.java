@@ -1,5 +1,6 @@
 package io.distfs.rules.apply;
 
+import io.distfs.rules.row.AuditSubject;
 import io.distfs.rules.row.Level;
 import io.distfs.rules.row.Refusal;
 import io.distfs.rules.row.SessionState;
@@ -105,8 +106,17 @@ final class Pipeline {
     return outcome;
   }
 
-  /** Carries a command out, or leaves nothing of it. */
+  /** Carries a command out, or leaves nothing of it but a row in the audit log. */
   static Outcome outcome(Transition transition, Command command) {
+    AuditSubject subject = AuditSubjects.of(transition, command.mutation());
+    Outcome outcome = commitOrUndo(transition, command);
+    if (subject != null) {
+      AuditRule.append(transition, command.session(), subject, outcome);
+    }
+    return outcome;
+  }
+
+  private static Outcome commitOrUndo(Transition transition, Command command) {
     try {
       Result result = Rules.carryOut(transition, command);
       transition.commit(() -> QuotaRule.isExempt(transition, command));

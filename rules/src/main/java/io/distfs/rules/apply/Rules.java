@@ -69,6 +69,7 @@ final class Rules {
       case Mutation.NoRoom _ -> throw new Refusal(Errno.ENOSPC);
       case Mutation.NotYet _ -> throw new Refusal(Errno.EAGAIN);
       case Mutation.ReadOnly _ -> throw new Refusal(Errno.EROFS);
+      case Mutation.Denied denied -> throw new Refusal(denied.errno());
       case Mutation.RaiseLevel wish -> LevelRule.raise(transition, wish);
       case Mutation.Trash wish -> TrashRule.change(transition, wish.change());
       case Mutation.Heal wish -> HealingRule.change(transition, wish.change());

@@ -2,6 +2,7 @@ package io.distfs.rules.apply;
 
 import io.distfs.rules.query.QuotaIndex;
 import io.distfs.rules.query.SnapshotReader;
+import io.distfs.rules.row.AuditRow;
 import io.distfs.rules.row.ClusterMapCodec;
 import io.distfs.rules.row.Containment;
 import io.distfs.rules.row.CorruptStateException;
@@ -52,6 +53,7 @@ public final class Transition {
   private final List<Inode> dirty = new ArrayList<>();
   private final Map<InodeId, Long> churn = new HashMap<>();
   private final List<DataEvent> events = new ArrayList<>();
+  private final List<AuditRow> audited = new ArrayList<>();
   private Counters counters;
   private Counters countersBefore;
   private @Nullable SessionState session;
@@ -234,6 +236,11 @@ public final class Transition {
   /** {@link Namespace#events}, to be added to. */
   List<DataEvent> events() {
     return events;
+  }
+
+  /** {@link Namespace#audited}, to be added to. */
+  List<AuditRow> audited() {
+    return audited;
   }
 
   /** The command cuts one more piece of a file: E2BIG if it is one too many. */

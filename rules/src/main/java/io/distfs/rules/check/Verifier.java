@@ -42,6 +42,7 @@ public final class Verifier {
       ReferenceCheck.check(inspection);
       new UsageCheck(inspection).run();
       new AccessCheck(inspection).run();
+      new AuditCheck(inspection).run();
       return List.copyOf(inspection.problems());
     } catch (CorruptStateException e) {
       return List.of("the state cannot be read: " + e.getMessage());

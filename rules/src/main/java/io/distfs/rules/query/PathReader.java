@@ -29,6 +29,10 @@ public final class PathReader {
 
   /** ENOENT for an orphan or if the search found nothing; ENAMETOOLONG. */
   static Answer path(Records records, InodeId id) {
+    return path(records, id, Limits.PATH_BYTES_MAX);
+  }
+
+  private static Answer.Bytes path(Records records, InodeId id, int bytesMax) {
     Inode inode = records.require(id);
     Refusal.when(inode.nlink == 0, Errno.ENOENT);
     if (id.equals(InodeId.ROOT)) {
@@ -40,7 +44,7 @@ public final class PathReader {
     while (true) {
       byte[] name = place.entry().name().bytes();
       bytes += name.length + 1;
-      Refusal.when(bytes > Limits.PATH_BYTES_MAX, Errno.ENAMETOOLONG);
+      Refusal.when(bytes > bytesMax, Errno.ENAMETOOLONG);
       names.addFirst(name);
       if (place.directory().equals(InodeId.ROOT)) {
         return new Answer.Bytes(joined(names, bytes));
@@ -53,8 +57,13 @@ public final class PathReader {
    * As {@link #path}; empty if it is removed and still open, or its name is not found soon enough.
    */
   public static Optional<ByteString> find(Records records, InodeId id) {
+    return find(records, id, Limits.PATH_BYTES_MAX);
+  }
+
+  /** The same, and empty if the path is longer than this. */
+  public static Optional<ByteString> find(Records records, InodeId id, int bytesMax) {
     try {
-      return Optional.of(((Answer.Bytes) path(records, id)).bytes());
+      return Optional.of(path(records, id, bytesMax).bytes());
     } catch (Refusal _) {
       return Optional.empty();
     }

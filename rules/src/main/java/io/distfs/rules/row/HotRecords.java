@@ -143,6 +143,7 @@ public final class HotRecords implements MetaReader {
           DEDUP,
           ALIAS,
           REFERENCE,
+          AUDIT,
           USAGE,
           TRASH,
           STORE,
@@ -238,6 +239,7 @@ public final class HotRecords implements MetaReader {
           DEDUP,
           ALIAS,
           REFERENCE,
+          AUDIT,
           USAGE,
           TRASH,
           STORE,
@@ -274,6 +276,7 @@ public final class HotRecords implements MetaReader {
           DEDUP,
           ALIAS,
           REFERENCE,
+          AUDIT,
           TRASH,
           STORE ->
           false;

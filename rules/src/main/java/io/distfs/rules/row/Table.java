@@ -56,7 +56,9 @@ public enum Table {
   /** See {@link StorageTable} and {@link StoreTable}. */
   STORE(41),
   /** See {@link ReferenceTable} and {@link SparseTable}. */
-  REFERENCE(42);
+  REFERENCE(42),
+  /** See {@link AuditTable}. */
+  AUDIT(43);
 
   private final int number;
 

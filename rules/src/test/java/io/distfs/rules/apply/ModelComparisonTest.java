@@ -71,6 +71,7 @@ class ModelComparisonTest {
       kinds.remove(Mutation.RaiseOrphanFloor.class); // see OrphanFloorTest
       kinds.remove(Mutation.Delegation.class);
       kinds.removeAll(List.of(Mutation.OpenBoundSession.class, Mutation.ReadOnly.class));
+      kinds.remove(Mutation.Denied.class); // see AuditRuleTest
       kinds.remove(Mutation.CountUsage.class);
       kinds.remove(Mutation.SetSessionMode.class); // see QuotaLoopholeTest
       kinds.remove(Mutation.ResumeSession.class); // see ResumeSessionTest

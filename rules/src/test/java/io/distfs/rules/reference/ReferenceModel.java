@@ -219,6 +219,7 @@ public final class ReferenceModel {
           Mutation.Delegation _,
           Mutation.OpenBoundSession _,
           Mutation.ReadOnly _,
+          Mutation.Denied _,
           Mutation.CountUsage _,
           Mutation.SetSessionMode _,
           Mutation.ResumeSession _,

@@ -10,6 +10,7 @@ import io.distfs.server.frontend.MutationService;
 import io.distfs.server.frontend.QueryService;
 import io.distfs.server.lock.LockAdmission;
 import io.distfs.server.lock.LockService;
+import io.distfs.server.metadata.AuditLogger;
 import io.distfs.server.metadata.Batcher;
 import io.distfs.server.metadata.CollectionPace;
 import io.distfs.server.metadata.LeaderDuties;
@@ -155,6 +156,7 @@ public final class MetadataServices {
             Scheduler.current()::nanos,
             core.settings().session());
     core.state().onActivity(core.tasks()::wake);
+    AuditLogger.follow(core.state());
     MetadataServices services = new MetadataServices(context, core.pools().verifier());
     services.inspect.exportTo(core.metrics());
     services.verify.takeTurnsAs(core.id());

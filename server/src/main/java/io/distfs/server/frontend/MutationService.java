@@ -93,7 +93,7 @@ public final class MutationService {
   private Mutation asLogged(Command command, Request request) {
     Mutation permitted =
         request.isReadOnly()
-            ? ReadOnlyGuard.asLogged(command.mutation(), space::isShort)
+            ? ReadOnlyGuard.asLogged(command.mutation(), state.level(), space::isShort)
             : command.mutation();
     Mutation mutation = space.admit(permitted);
     KeyId key = request.key();

@@ -7,6 +7,7 @@ import io.distfs.rules.apply.Namespace;
 import io.distfs.rules.apply.QuotaRecalls;
 import io.distfs.rules.query.StateFacts;
 import io.distfs.rules.query.StoredSnapshots;
+import io.distfs.rules.row.AuditRow;
 import io.distfs.rules.row.DelegationRow;
 import io.distfs.rules.row.Level;
 import io.distfs.rules.row.LogEnds;
@@ -202,6 +203,11 @@ public final class MetadataState implements ReplicatedState {
   /** Tells the listener of each entry's {@link Namespace#events}; it must not block. */
   public void onDataEvent(Consumer<DataEvent> listener) {
     onApplied((_, _) -> position.namespace().events().forEach(listener));
+  }
+
+  /** Tells the listener of each entry's {@link Namespace#audited}; it must not block. */
+  void onAudited(Consumer<AuditRow> listener) {
+    onApplied((_, _) -> position.namespace().audited().forEach(listener));
   }
 
   /** Makes the state as applied durable without the log. */

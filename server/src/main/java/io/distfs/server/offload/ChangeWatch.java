@@ -58,6 +58,7 @@ final class ChangeWatch {
           Mutation.UnlockOwner _,
           Mutation.Delegation _,
           Mutation.ReclaimDone _,
+          Mutation.Denied _,
           Mutation.Access _,
           Mutation.Members _,
           Mutation.Heal _ ->

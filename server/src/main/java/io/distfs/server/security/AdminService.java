@@ -1,6 +1,7 @@
 package io.distfs.server.security;
 
 import io.distfs.rules.query.AccessReader;
+import io.distfs.rules.query.AuditReader;
 import io.distfs.rules.row.Level;
 import io.distfs.rules.row.MetaStore;
 import io.distfs.rules.row.TokenRow;
@@ -24,7 +25,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Makes and ends tokens, and lists and removes keys, for root. Thread-safe. */
+/**
+ * Makes and ends tokens, lists and removes keys, and reads the audit log, for root. Thread-safe.
+ */
 public final class AdminService {
   private final AccessParts parts;
   private final JoinService servers;
@@ -60,6 +63,7 @@ public final class AdminService {
                       parts.clock().get(), access.tokens().stream().map(TokenRow::token).toList()));
       case AdminRequest.ListKeys list ->
           read(access -> new AdminAnswer.Keys(keysAfter(access, list.after())));
+      case AdminRequest.ListAudit list -> CompletableFuture.completedFuture(audit(list.after()));
       case AdminRequest.RemoveKey remove -> removeKey(remove.number());
       case AdminRequest.AddMount add ->
           parts
@@ -87,6 +91,19 @@ public final class AdminService {
   private CompletableFuture<AdminAnswer> read(Function<AccessReader, AdminAnswer> question) {
     try (MetaStore.Snapshot snapshot = parts.state().snapshot()) {
       return CompletableFuture.completedFuture(question.apply(new AccessReader(snapshot)));
+    }
+  }
+
+  /** An empty page would claim that nothing has happened. */
+  private AdminAnswer audit(long after) {
+    if (parts.state().level() < Level.SCALE) {
+      throw new FsException(
+          Errno.EOPNOTSUPP,
+          "the audit log needs feature level %d; upgrade all servers, then run 'distfs upgrade --now'"
+              .formatted(Level.SCALE));
+    }
+    try (MetaStore.Snapshot snapshot = parts.state().snapshot()) {
+      return AuditReader.page(snapshot, after, parts.clock().get());
     }
   }
 

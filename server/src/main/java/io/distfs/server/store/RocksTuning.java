@@ -137,7 +137,7 @@ final class RocksTuning implements AutoCloseable {
   static boolean hasPrefix(Table table) {
     return switch (table) {
       case DENTRY, COOKIE, EXTENT, INLINE, XATTR, RESERVED, HISTORY, LINK -> true;
-      case SETTINGS, SNAPSHOT, PIN, DEDUP, ALIAS, USAGE, TRASH, STORE, REFERENCE -> false;
+      case SETTINGS, SNAPSHOT, PIN, DEDUP, ALIAS, USAGE, TRASH, STORE, REFERENCE, AUDIT -> false;
       case META, INODE, BLOCK, SESSION, OUTCOME, ORPHAN, RECLAIM, LOCK, LOCK_COUNT -> false;
     };
   }

@@ -2,12 +2,14 @@ package io.distfs.server.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.FileLock;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.FeatureLevel;
 import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.MutationKind;
+import io.distfs.shared.message.TrashChange;
 import io.distfs.shared.wire.MutationSamples;
 import java.util.Collection;
 import java.util.List;
@@ -31,9 +33,24 @@ final class ReadOnlyGuardTest {
   @ValueSource(booleans = {false, true})
   void everyMutationIsRefusedUnlessListed(boolean isSpaceShort) {
     for (Mutation sent : SAMPLES) {
-      assertThat(ReadOnlyGuard.asLogged(sent, () -> isSpaceShort))
+      assertThat(ReadOnlyGuard.asLogged(sent, FeatureLevel.RESILIENCE, () -> isSpaceShort))
           .as("%s", sent)
           .isEqualTo(expected(sent, isSpaceShort));
+    }
+  }
+
+  @Test
+  void fromLevel16TheRefusalOfAnAuditedMutationCarriesIt() {
+    for (Mutation sent : SAMPLES) {
+      boolean isAudited =
+          sent instanceof Mutation.DeleteSnapshot
+              || sent instanceof Mutation.ChangeSettings
+              || (sent instanceof Mutation.TakeSnapshot take && take.name() != null)
+              || sent instanceof Mutation.Trash(TrashChange.Empty _)
+              || sent instanceof Mutation.Trash(TrashChange.EmptyPart _);
+      assertThat(ReadOnlyGuard.asLogged(sent, FeatureLevel.SCALE, () -> false))
+          .as("%s", sent)
+          .isEqualTo(isAudited ? new Mutation.Denied(Errno.EROFS, sent) : expected(sent, false));
     }
   }
 
@@ -58,7 +75,7 @@ final class ReadOnlyGuardTest {
     for (FileLock.Kind kind : FileLock.Kind.values()) {
       Mutation sent =
           new Mutation.SetLock(new InodeId(7), new FileLock(kind, mode, 0, Long.MAX_VALUE, 3, 4));
-      assertThat(ReadOnlyGuard.asLogged(sent, () -> false))
+      assertThat(ReadOnlyGuard.asLogged(sent, FeatureLevel.SCALE, () -> false))
           .isEqualTo(mode == FileLock.Mode.EXCLUSIVE ? REFUSAL : sent);
     }
   }

@@ -14,12 +14,17 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import org.slf4j.LoggerFactory;
+import org.slf4j.Marker;
+import org.slf4j.MarkerFactory;
 
 /**
  * The log of this process. Until told otherwise it goes to standard error, as the logback-*.xml of
  * the program has it. Thread-safe.
  */
 public final class ProgramLog {
+  /** Marks a line that is written however often its message repeats. */
+  public static final Marker UNLIMITED = MarkerFactory.getMarker("UNLIMITED");
+
   /** What they warn of in their work, such as a peer that is down, we tell in our own words. */
   private static final List<String> CHATTY =
       List.of("com.alipay.sofa.jraft", "io.netty.util.internal.MacAddressUtil");

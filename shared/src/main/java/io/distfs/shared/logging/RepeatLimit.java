@@ -9,7 +9,8 @@ import java.util.concurrent.locks.ReentrantLock;
 /**
  * Leaves out what is logged over and over, as during an outage. Of each message, whatever its
  * values, the first ten of a minute are let through; as long as there are more, one a minute.
- * Errors without a stack trace always are: each may name something that is lost. Thread-safe.
+ * Errors without a stack trace always are: each may name something that is lost. So are lines
+ * marked {@link ProgramLog#UNLIMITED}. Thread-safe.
  */
 final class RepeatLimit {
   static final int LEAVE_OUT = -1;
@@ -34,6 +35,9 @@ final class RepeatLimit {
   /** How many like this were left out since the last that was not; or {@link #LEAVE_OUT}. */
   int leftOutBefore(ILoggingEvent event) {
     if (event.getLevel().isGreaterOrEqual(Level.ERROR) && event.getThrowableProxy() == null) {
+      return 0;
+    }
+    if (event.getMarkerList() != null && event.getMarkerList().contains(ProgramLog.UNLIMITED)) {
       return 0;
     }
     lock.lock();

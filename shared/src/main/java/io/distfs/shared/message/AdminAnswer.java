@@ -36,6 +36,23 @@ public sealed interface AdminAnswer {
     }
   }
 
+  /**
+   * A page of the audit log.
+   *
+   * @param now by the cluster's clock
+   * @param newest the number of the log's last entry
+   * @param dropped how many entries it no longer keeps
+   */
+  record Audit(Timestamp now, long newest, long dropped, List<AuditEntry> entries)
+      implements AdminAnswer {
+    /** What fits into a message, whatever the paths and names are. */
+    public static final int COUNT_MAX = 256;
+
+    public Audit {
+      entries = List.copyOf(entries);
+    }
+  }
+
   /** The key has come in. */
   record Enrolled(EnrolReply reply) implements AdminAnswer {}
 }

@@ -25,6 +25,9 @@ public sealed interface AdminRequest {
   /** Keys with greater numbers, in order: {@link AdminAnswer.Keys}, none behind the last. */
   record ListKeys(int after) implements AdminRequest {}
 
+  /** Entries of the audit log with greater numbers, in order: {@link AdminAnswer.Audit}. */
+  record ListAudit(long after) implements AdminRequest {}
+
   /** Takes a key's rights away. {@link AdminAnswer.Done}. */
   record RemoveKey(int number) implements AdminRequest {}
 

@@ -173,6 +173,7 @@ public record Footprint(
       case Mutation.ReportHeld _ -> noInodes(MutationKind.REPORT_HELD);
       case Mutation.NoRoom _, Mutation.NotYet _ -> noInodes(MutationKind.REFUSAL);
       case Mutation.ReadOnly _ -> noInodes(MutationKind.READ_ONLY_REFUSAL);
+      case Mutation.Denied _ -> noInodes(MutationKind.DENIAL);
       case Mutation.ExpireSession _,
           Mutation.CollectOrphans _,
           Mutation.ReclaimDone _,

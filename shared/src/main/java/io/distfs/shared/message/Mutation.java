@@ -1,6 +1,7 @@
 package io.distfs.shared.message;
 
 import io.distfs.shared.cluster.HostPort;
+import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.ByteString;
@@ -439,6 +440,23 @@ public sealed interface Mutation {
 
   /** As {@link NoRoom}, in place of a change that was sent with a read-only key: EROFS. */
   record ReadOnly() implements Mutation {}
+
+  /**
+   * As {@link ReadOnly}, where the audit log must say what was refused.
+   *
+   * @param refused one that {@link #takes} names; it is never carried out
+   */
+  record Denied(Errno errno, Mutation refused) implements Mutation {
+    /** Whether this is a mutation of a session that the audit log records. */
+    public static boolean takes(Mutation mutation) {
+      return switch (mutation) {
+        case TakeSnapshot take -> take.name() != null;
+        case DeleteSnapshot _, ChangeSettings _ -> true;
+        case Trash(TrashChange.Empty _), Trash(TrashChange.EmptyPart _) -> true;
+        default -> false;
+      };
+    }
+  }
 
   /**
    * From the next entry on the log is applied by the rules of this level. The leader's to send,

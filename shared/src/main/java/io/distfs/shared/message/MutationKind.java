@@ -75,6 +75,7 @@ public enum MutationKind {
       FeatureLevel.READ_ONLY_KEYS, LEADER, ALONE, ORDERED, RETRY, DENY, "read-only keys"),
   READ_ONLY_REFUSAL(
       FeatureLevel.READ_ONLY_KEYS, LEADER_FOR_SESSION, ALONE, ORDERED, RETRY, DENY, "refusal"),
+  DENIAL(FeatureLevel.SCALE, LEADER_FOR_SESSION, ALONE, ORDERED, RETRY, DENY, "refusal"),
   BIND_SESSION(FeatureLevel.READ_ONLY_KEYS, LEADER, ALONE, ORDERED, RETRY, DENY, "session"),
   MEMBERSHIP(FeatureLevel.JOINING, LEADER, ALONE, ORDERED, RETRY, DENY, "membership"),
   ORPHAN_FLOOR(FeatureLevel.SCALE, LEADER, ALONE, ORDERED, RETRY, DENY, "open files"),
@@ -103,7 +104,7 @@ public enum MutationKind {
     ALLOW,
     /** Logs a no-op and reports success, because clients retry the mutation until it succeeds. */
     IGNORE,
-    /** Logs {@link Mutation.ReadOnly}, which fails with EROFS. */
+    /** Logs {@link Mutation.ReadOnly} or {@link Mutation.Denied}, which fail with EROFS. */
     DENY
   }
 

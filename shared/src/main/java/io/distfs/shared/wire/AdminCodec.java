@@ -22,12 +22,14 @@ public final class AdminCodec {
   private static final int ADD_MOUNT = 6;
   private static final int CHANGE_MEMBERS = 7;
   private static final int ADD_SERVER = 8;
+  private static final int LIST_AUDIT = 9;
 
   private static final int DONE = 1;
   private static final int NEW_TOKEN = 2;
   private static final int TOKENS = 3;
   private static final int KEYS = 4;
   private static final int ENROLLED = 5;
+  private static final int AUDIT = 6;
 
   private static final int REMOVED = 0;
   private static final int SERVER = 1;
@@ -87,6 +89,10 @@ public final class AdminCodec {
         writer.u8(LIST_KEYS);
         writer.i32(list.after());
       }
+      case AdminRequest.ListAudit list -> {
+        writer.u8(LIST_AUDIT);
+        writer.u63("after", list.after());
+      }
       case AdminRequest.RemoveKey remove -> {
         writer.u8(REMOVE_KEY);
         writer.i32(remove.number());
@@ -120,6 +126,7 @@ public final class AdminCodec {
       case REVOKE_TOKEN -> new AdminRequest.RevokeToken(reader.i32());
       case LIST_TOKENS -> new AdminRequest.ListTokens();
       case LIST_KEYS -> new AdminRequest.ListKeys(reader.i32());
+      case LIST_AUDIT -> new AdminRequest.ListAudit(reader.u63("after"));
       case REMOVE_KEY -> new AdminRequest.RemoveKey(reader.i32());
       case ADD_MOUNT ->
           new AdminRequest.AddMount(AccessCodec.readKey(reader), reader.text("machine"));
@@ -149,6 +156,10 @@ public final class AdminCodec {
         writer.count16("keys", list.keys().size(), AdminAnswer.Keys.COUNT_MAX);
         Decoding.writeAll(writer, list.keys(), AdminCodec::write);
       }
+      case AdminAnswer.Audit page -> {
+        writer.u8(AUDIT);
+        AuditCodec.write(writer, page);
+      }
       case AdminAnswer.Enrolled enrolled -> {
         writer.u8(ENROLLED);
         EnrolCodec.write(writer, enrolled.reply());
@@ -174,6 +185,7 @@ public final class AdminCodec {
                   reader,
                   reader.count16("keys", AdminAnswer.Keys.COUNT_MAX, KEY_BYTES_MIN),
                   AdminCodec::readKey));
+      case AUDIT -> AuditCodec.readPage(reader);
       case ENROLLED -> new AdminAnswer.Enrolled(EnrolCodec.readReply(reader));
       default -> throw reader.unknown("answer", tag);
     };

@@ -36,6 +36,7 @@ public final class MutationCodec {
   private static final int DELEGATION = 42;
   private static final int OPEN_BOUND_SESSION = 48;
   private static final int READ_ONLY = 49;
+  private static final int DENIED = 84;
   private static final int RENAME_WITH_WHITEOUT = 20;
   private static final int MAKE_UNNAMED = 21;
   private static final int DROP_PRIVILEGES = 22;
@@ -130,6 +131,7 @@ public final class MutationCodec {
       case Mutation.PurgeSnapshots _, Mutation.IndexLinks _ -> {}
       case Mutation.NoteReads note -> InodeMutationCodec.write(writer, note);
       case Mutation.NoRoom _, Mutation.NotYet _, Mutation.ReadOnly _ -> {}
+      case Mutation.Denied denied -> AuditCodec.write(writer, denied);
       case Mutation.OpenBoundSession bound -> SessionMutationCodec.write(writer, bound);
       case Mutation.RaiseLevel raise -> writer.u8(raise.level());
       case Mutation.Trash trash -> TrashCodec.write(writer, trash.change());
@@ -157,10 +159,10 @@ public final class MutationCodec {
     return read(reader, reader.u8());
   }
 
-  /** As {@link #read(WireReader)}, where no {@link Mutation.Together} can be. */
+  /** As {@link #read(WireReader)}, inside another mutation: nesting must end. */
   static Mutation readPart(WireReader reader) {
     int tag = reader.u8();
-    if (tag == TOGETHER) {
+    if (tag == TOGETHER || tag == DENIED) {
       throw reader.unknown("part of a mutation", tag);
     }
     return read(reader, tag);
@@ -219,6 +221,7 @@ public final class MutationCodec {
       case INDEX_LINKS -> new Mutation.IndexLinks();
       case NOT_YET -> new Mutation.NotYet();
       case READ_ONLY -> new Mutation.ReadOnly();
+      case DENIED -> AuditCodec.readDenied(reader);
       case OPEN_BOUND_SESSION -> SessionMutationCodec.readOpenBoundSession(reader);
       case GRANT_INODES_CLOSING -> SessionMutationCodec.readGrantInodes(reader, true);
       case MERGE_BLOCKS -> DataMutationCodec.readMerges(reader);
@@ -298,6 +301,7 @@ public final class MutationCodec {
       case Mutation.NoRoom _ -> NO_ROOM;
       case Mutation.NotYet _ -> NOT_YET;
       case Mutation.ReadOnly _ -> READ_ONLY;
+      case Mutation.Denied _ -> DENIED;
       case Mutation.OpenBoundSession _ -> OPEN_BOUND_SESSION;
       case Mutation.RaiseLevel _ -> RAISE_LEVEL;
       case Mutation.Trash _ -> TRASH;

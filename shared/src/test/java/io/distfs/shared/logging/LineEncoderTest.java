@@ -73,6 +73,16 @@ class LineEncoderTest {
     }
   }
 
+  @Test
+  void lineThatIsMarkedUnlimitedIsNeverLeftOut() {
+    LineEncoder encoder = encoder(LineEncoder.Form.FILE);
+    for (int i = 0; i < 100; i++) {
+      LoggingEvent event = new LoggingEvent("", LOGGER, Level.INFO, "audit", null, null);
+      event.addMarker(ProgramLog.UNLIMITED);
+      assertThat(encoder.encode(event)).isNotEmpty();
+    }
+  }
+
   private static LineEncoder encoder(LineEncoder.Form form) {
     LineEncoder encoder = new LineEncoder(form);
     encoder.setContext(LOGGER.getLoggerContext());

@@ -5,7 +5,9 @@ import static io.distfs.shared.wire.Values.MAP;
 import static io.distfs.shared.wire.Values.NEW_YEAR;
 
 import io.distfs.shared.cluster.HostPort;
+import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.ByteString;
+import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.key.KeyHolder;
@@ -13,6 +15,7 @@ import io.distfs.shared.key.Token;
 import io.distfs.shared.message.AccessChange;
 import io.distfs.shared.message.AdminAnswer;
 import io.distfs.shared.message.AdminRequest;
+import io.distfs.shared.message.AuditEntry;
 import io.distfs.shared.message.AwaitedMount;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.EnrolReply;
@@ -111,6 +114,7 @@ final class AccessSamples {
     all.put("revoke-token", new AdminRequest.RevokeToken(7));
     all.put("list-tokens", new AdminRequest.ListTokens());
     all.put("list-keys", new AdminRequest.ListKeys(17));
+    all.put("list-audit", new AdminRequest.ListAudit(17));
     all.put("remove-key", new AdminRequest.RemoveKey(17));
     all.put("add-mount", new AdminRequest.AddMount(KEY, "x"));
     all.put(
@@ -140,6 +144,15 @@ final class AccessSamples {
                 new KnownKey(1, KEY, server, PLACE, "c", NEW_YEAR),
                 KnownKey.ofMount(2, KEY, "x", NEW_YEAR),
                 new KnownKey(3, KEY, null, null, "d", NEW_YEAR))));
+    all.put(
+        "audit",
+        new AdminAnswer.Audit(
+            new Timestamp(9, 0),
+            5,
+            3,
+            List.of(
+                new AuditEntry(4, 7, "a", null, null, null, "d", Errno.OK),
+                new AuditEntry(5, 8, "b", 2, "x", ByteString.of("/p"), "", Errno.EROFS))));
     all.put("enrolled", new AdminAnswer.Enrolled(REPLY));
     return all;
   }

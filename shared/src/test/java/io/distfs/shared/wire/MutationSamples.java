@@ -15,6 +15,7 @@ import static io.distfs.shared.wire.Values.ODD_NAME;
 import static io.distfs.shared.wire.Values.USER;
 
 import io.distfs.shared.cluster.HostPort;
+import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.fs.AttributeChange.TimeChange;
 import io.distfs.shared.fs.BlockInfo;
@@ -272,6 +273,10 @@ public final class MutationSamples {
             Mutation.LateDelivery.Step.READ,
             new SessionId(6),
             List.of(SessionId.SYSTEM, new SessionId(7))));
+    all.put(
+        "denied",
+        new Mutation.Denied(
+            Errno.EROFS, new Mutation.DeleteSnapshot(new InodeId(17), FileName.of("a.txt"))));
     all.put("expire-leases", new Mutation.ExpireLeases(new SessionId(6)));
     all.put(
         "take-incomplete-snapshot",

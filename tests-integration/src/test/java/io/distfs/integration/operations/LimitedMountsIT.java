@@ -90,6 +90,10 @@ final class LimitedMountsIT {
         flock -s large true
         refused Read-only touch new
         refused 'key is read-only' distfs set . quota=1GiB
+        refused 'key is read-only' distfs quota set --user 7 . quota=1GiB
+        refused 'key is read-only' distfs snapshot create home mine
+        refused 'key is read-only' distfs snapshot delete home $'a\\e[2J'
+        refused 'key is read-only' distfs trash empty .
         '%s/bin/java' -XX:TieredStopAtLevel=1 -cp '%s' %s $server '%s'
         [[ $(state) == "$before" ]]
         """
@@ -98,6 +102,29 @@ final class LimitedMountsIT {
                 System.getProperty("java.class.path"),
                 ReadOnlyClient.class.getName(),
                 cluster.key(hosts.host(WRITER))));
+    assertRefusalsAreAudited();
+  }
+
+  private static void assertRefusalsAreAudited() {
+    String key =
+        cluster
+            .distfs(server, "keys")
+            .lines()
+            .filter(line -> line.contains("read-only mount"))
+            .findAny()
+            .orElseThrow()
+            .split(" ", 2)[0];
+    assertThat(cluster.distfs(server, "audit", "--key", key, "--since", "1h").lines().skip(1))
+        .allMatch(line -> line.matches(".* EROFS +" + key + " .*"))
+        .map(line -> line.replaceFirst("^\\S+ \\S+ +(\\S+) +EROFS +\\d+ +\\S+ +", "$1 "))
+        .startsWith(
+            "settings /: quota=1073741824",
+            "settings user 7: quota=1073741824",
+            "snapshot-create /home: mine",
+            "snapshot-delete /home: a\\x1b[2J",
+            "trash-empty all files");
+    assertThat(cluster.distfs(server, "audit"))
+        .contains("for a read-only mount, valid for 1h", "key " + key + " for a mount on ");
   }
 
   @Test
