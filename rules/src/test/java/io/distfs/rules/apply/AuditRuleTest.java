@@ -2,7 +2,7 @@ package io.distfs.rules.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distfs.rules.query.AuditReader;
+import io.distfs.rules.audit.AuditReader;
 import io.distfs.rules.row.AuditTable;
 import io.distfs.rules.row.Keys;
 import io.distfs.rules.row.Level;

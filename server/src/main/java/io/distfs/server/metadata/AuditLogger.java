@@ -1,6 +1,6 @@
 package io.distfs.server.metadata;
 
-import io.distfs.rules.query.AuditReader;
+import io.distfs.rules.audit.AuditReader;
 import io.distfs.rules.row.AuditRow;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.inspect.Printable;

@@ -1,7 +1,7 @@
 package io.distfs.server.security;
 
+import io.distfs.rules.audit.AuditReader;
 import io.distfs.rules.query.AccessReader;
-import io.distfs.rules.query.AuditReader;
 import io.distfs.rules.row.Level;
 import io.distfs.rules.row.MetaStore;
 import io.distfs.rules.row.TokenRow;

@@ -1,4 +1,4 @@
-package io.distfs.rules.query;
+package io.distfs.rules.audit;
 
 import io.distfs.rules.row.AuditRow;
 import io.distfs.rules.row.AuditSubject;
