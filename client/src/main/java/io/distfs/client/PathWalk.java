@@ -53,7 +53,7 @@ final class PathWalk {
 
   private Attributes resolve(List<String> names) {
     Deque<String> left = new ArrayDeque<>(names);
-    Attributes here = vfs.getAttributes(InodeId.ROOT);
+    Attributes here = vfs.getAttributes(vfs.root());
     int links = 0;
     while (!left.isEmpty()) {
       String name = left.removeFirst();

@@ -59,6 +59,7 @@ final class CloneCommand implements Callable<Integer> {
     String name = String.valueOf(targetPath.getFileName());
     String created = parent.path().resolve(name).toString();
     try (AdminSession session = options.sessionForChanges(source, "distfs clone")) {
+      session.requireRoot();
       TreeClone clone =
           new TreeClone(TreeAccess.of(session.metadata()), parent.inode(), FileName.of(name));
       clone.requireFree();

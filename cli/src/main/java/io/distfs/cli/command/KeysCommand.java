@@ -25,7 +25,7 @@ final class KeysCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     try (AccessClient client = new AccessClient(options.servers())) {
-      KeyView view = new KeyView(client.keys(), ZoneId.systemDefault());
+      KeyView view = new KeyView(client.keys(), client.scopes(false), ZoneId.systemDefault());
       options.print(view::json, view::text);
       return ExitCodes.OK;
     }

@@ -119,11 +119,12 @@ final class QuotaCommand {
     public Integer call() throws IOException, InterruptedException {
       MountedDirectory directory = MountedDirectory.of(path);
       if (options.isOrdinaryUser(directory)) {
-        QuotaView view = view(MountServices.quotas(directory.path()));
-        options.print(view::json, view::table);
-        return ExitCodes.OK;
+        return listOwn(directory);
       }
       try (AdminSession session = options.session(directory, "distfs quota list")) {
+        if (session.metadata().scope() != null) {
+          return listOwn(directory);
+        }
         UsageRequests requests = new UsageRequests(session, options);
         int status = ExitCodes.OK;
         if (!requests.quotas().isEmpty()) { // listing alone must not start the count
@@ -134,6 +135,12 @@ final class QuotaCommand {
         options.print(view::json, view::table);
         return status;
       }
+    }
+
+    private int listOwn(MountedDirectory directory) throws IOException {
+      QuotaView view = view(MountServices.quotas(directory.path()));
+      options.print(view::json, view::table);
+      return ExitCodes.OK;
     }
   }
 

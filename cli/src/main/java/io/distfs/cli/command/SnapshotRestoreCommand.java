@@ -15,6 +15,8 @@ import io.distfs.shared.error.Reasons;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.SnapshotInfo;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.key.Right;
+import io.distfs.shared.key.Scope;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -91,6 +93,7 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
 
   private int restore(AdminSession session, InodeId directory, List<FileName> names)
       throws IOException {
+    session.requireRoot();
     SnapshotClient snapshots = new SnapshotClient(session);
     TreeAccess access = TreeAccess.of(session.metadata());
     InodeId wanted = snapshots.root(directory, name);
@@ -109,7 +112,9 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
       }
       TreeRestore.passQuotas(access, session.level());
     } catch (FsException e) {
-      if (MetadataClient.isRefusal(e)) {
+      Scope scope = session.metadata().scope();
+      if (MetadataClient.isRefusal(e)
+          && (scope == null || scope.rights().contains(Right.SNAPSHOT_DELETE))) {
         snapshots.delete(directory, undo);
       }
       throw new FsException(e.errno(), e.detail() + "; nothing was changed", e);

@@ -3,7 +3,9 @@ package io.distfs.cli.command;
 import io.distfs.cli.view.TokenView;
 import io.distfs.client.admin.AccessClient;
 import io.distfs.shared.config.TimeSpan;
+import io.distfs.shared.error.FsException;
 import io.distfs.shared.input.Terminal;
+import io.distfs.shared.key.Scope;
 import io.distfs.shared.key.Token;
 import io.distfs.shared.message.AdminRequest;
 import io.distfs.shared.message.IssuedToken;
@@ -12,6 +14,7 @@ import java.time.Duration;
 import java.time.ZoneId;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -78,11 +81,14 @@ final class TokenCommand implements Runnable {
       mixinStandardHelpOptions = true,
       description = {
         "Print a new token for clients.",
-        "Root on such a client has root access to all files, or with --read-only can read them all."
+        "Without options, root on such a client has root access to all files, snapshots and settings.",
+        "Any of --path, --allow, --squash-root and --user makes the keys scoped: the servers then permit only file operations in DIR, and the given rights."
       })
   static final class Mount implements Callable<Integer> {
     @Mixin private ClusterOptions options = new ClusterOptions();
     @Mixin private Limits limits = new Limits();
+
+    @Mixin private ScopeOptions scope = new ScopeOptions();
 
     @Option(
         names = "--read-only",
@@ -91,12 +97,35 @@ final class TokenCommand implements Runnable {
 
     @Override
     public Integer call() throws IOException {
+      AdminRequest.MakeToken plain =
+          limits.request(readOnly ? Token.Role.READ_ONLY_MOUNT : Token.Role.MOUNT);
+      ScopeOptions.Wish wish = scope.wish(readOnly);
+      String use = "Paste this token at the prompt of 'distfs-mount'. ";
+      if (wish == null) {
+        return make(
+            options,
+            client -> client.newToken(plain),
+            use
+                + "Root on that machine gets"
+                + (readOnly ? " read" : " root")
+                + " access to all files.");
+      }
       return make(
           options,
-          limits.request(readOnly ? Token.Role.READ_ONLY_MOUNT : Token.Role.MOUNT),
-          "Paste this token at the prompt of 'distfs-mount'. Root on that machine gets"
-              + (readOnly ? " read" : " root")
-              + " access to all files.");
+          client -> scoped(client, plain, wish),
+          use + "That machine reaches only " + wish.directory() + ".");
+    }
+
+    private static Token scoped(
+        AccessClient client, AdminRequest.MakeToken plain, ScopeOptions.Wish wish) {
+      try {
+        Scope scope = new Scope(client.directory(wish.path()), wish.rights(), wish.mapping());
+        return client.newToken(
+            new AdminRequest.MakeToken(plain.role(), plain.seconds(), plain.uses(), scope));
+      } catch (FsException e) {
+        throw new FsException(
+            e.errno(), "cannot create a token for " + wish.directory() + ": " + e.detail(), e);
+      }
     }
   }
 
@@ -111,18 +140,20 @@ final class TokenCommand implements Runnable {
 
     @Override
     public Integer call() throws IOException {
+      AdminRequest.MakeToken request = limits.request(Token.Role.SERVER);
       return make(
           options,
-          limits.request(Token.Role.SERVER),
+          client -> client.newToken(request),
           "Keep this token secret: it lets any machine become a server and read every" + " file.");
     }
   }
 
   /** What it is good for is for people, and never among what a script reads. */
-  private static int make(ClusterOptions options, AdminRequest.MakeToken request, String purpose)
+  private static int make(
+      ClusterOptions options, Function<AccessClient, Token> request, String purpose)
       throws IOException {
     try (AccessClient client = new AccessClient(options.servers())) {
-      Token token = client.newToken(request);
+      Token token = request.apply(client);
       if (Terminal.isErrors()) {
         options.tell(purpose);
       }
@@ -143,7 +174,8 @@ final class TokenCommand implements Runnable {
     @Override
     public Integer call() throws IOException {
       try (AccessClient client = new AccessClient(options.servers())) {
-        TokenView view = new TokenView(client.tokens(), ZoneId.systemDefault());
+        TokenView view =
+            new TokenView(client.tokens(), client.scopes(true), ZoneId.systemDefault());
         options.print(view::json, view::text);
         return ExitCodes.OK;
       }

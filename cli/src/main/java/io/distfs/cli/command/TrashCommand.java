@@ -95,7 +95,8 @@ final class TrashCommand {
       }
       MountedDirectory root = MountedDirectory.of(path);
       if (!options.actsAsAdministrator(root)
-          || (Accounts.own() != Accounts.ROOT && !root.inode().equals(InodeId.ROOT))) {
+          || (Accounts.own() != Accounts.ROOT && !root.inode().equals(InodeId.ROOT))
+          || isScoped(root)) {
         emptyPart(root, age);
       } else if (root.inode().equals(InodeId.ROOT)) {
         emptyAll(root, age);
@@ -106,6 +107,12 @@ final class TrashCommand {
       }
       options.print(() -> Map.of("emptied", true), () -> "");
       return ExitCodes.OK;
+    }
+
+    private boolean isScoped(MountedDirectory directory) throws IOException {
+      try (AdminSession session = options.session(directory, "distfs trash empty")) {
+        return session.metadata().scope() != null;
+      }
     }
 
     private void emptyAll(MountedDirectory root, Duration age) throws IOException {

@@ -8,11 +8,16 @@ import io.distfs.client.tree.Difference;
 import io.distfs.client.tree.TreeRestore;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.inspect.Printable;
+import io.distfs.shared.setting.Setting;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** What clone and restore say on standard error while they work. Not thread-safe. */
@@ -69,6 +74,17 @@ final class TreeProgress implements TreeRestore.Listener {
       toldNanos = System.nanoTime();
       options.tell(Units.count(entries) + " entries done");
     }
+  }
+
+  @Override
+  public void skipped(ByteString directory, Set<Setting> settings, String reason) {
+    warned = true;
+    options.tell(
+        "distfs: warning: not restored on %s: %s; %s"
+            .formatted(
+                Printable.of(directory),
+                settings.stream().map(Setting::key).collect(Collectors.joining(", ")),
+                reason));
   }
 
   @Override

@@ -70,7 +70,7 @@ final class UsageRequests {
    */
   void awaitEnforced(Map<Setting, Long> changes) throws InterruptedException {
     if (Quota.isSetBy(changes)) {
-      Answer.Usage _ = counted(InodeId.ROOT);
+      Answer.Usage _ = counted(session.metadata().root());
       long countedNanos = System.nanoTime();
       int _ = flushMounts(); // the limit is set all the same
       Thread.sleep(Quota.HINT_TIME.minusNanos(System.nanoTime() - countedNanos));

@@ -1,7 +1,9 @@
 package io.distfs.cli.view;
 
+import io.distfs.shared.inspect.ScopeText;
 import io.distfs.shared.key.KeyHolder;
 import io.distfs.shared.message.KnownKey;
+import io.distfs.shared.message.ScopeInfo;
 import java.time.ZoneId;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,13 +14,15 @@ import org.jspecify.annotations.Nullable;
  * The keys the cluster knows. Immutable.
  *
  * @param keys in order of their numbers
+ * @param scopes of the keys that have one, by number
  * @param zone in which people read times
  */
-public record KeyView(List<KnownKey> keys, ZoneId zone) {
+public record KeyView(List<KnownKey> keys, Map<Integer, ScopeInfo> scopes, ZoneId zone) {
   private static final int KEY_LETTERS = 16;
 
   public KeyView {
     keys = List.copyOf(keys);
+    scopes = Map.copyOf(scopes);
   }
 
   /** For people. */
@@ -26,14 +30,15 @@ public record KeyView(List<KnownKey> keys, ZoneId zone) {
     if (keys.isEmpty()) {
       return "No keys are registered: the cluster is reachable only from this machine.\n";
     }
-    TextTable table = new TextTable("KEY", "OF", "MACHINE", "SINCE", "SHA-256");
+    TextTable table = new TextTable("KEY", "OF", "MACHINE", "SINCE", "SHA-256", "SCOPE");
     for (KnownKey key : keys) {
       table.row(
           String.valueOf(key.number()),
           holder(key),
           key.machine(),
           Units.time(key.since().seconds(), zone),
-          key.key().toString().substring(0, KEY_LETTERS));
+          key.key().toString().substring(0, KEY_LETTERS),
+          ScopeText.cell(scopes.get(key.number())));
     }
     return table.render();
   }
@@ -48,10 +53,10 @@ public record KeyView(List<KnownKey> keys, ZoneId zone) {
 
   /** For programs. */
   public List<Map<String, @Nullable Object>> json() {
-    return keys.stream().map(KeyView::json).toList();
+    return keys.stream().map(this::json).toList();
   }
 
-  private static Map<String, @Nullable Object> json(KnownKey key) {
+  private Map<String, @Nullable Object> json(KnownKey key) {
     Map<String, @Nullable Object> json = new LinkedHashMap<>();
     json.put("number", key.number());
     json.put(
@@ -68,6 +73,7 @@ public record KeyView(List<KnownKey> keys, ZoneId zone) {
     json.put("sinceSeconds", key.since().seconds());
     json.put("sha256", key.key().toString());
     json.put("readOnly", key.holder() != null && key.holder().readOnly());
+    json.put("scope", ScopeText.json(scopes.get(key.number())));
     return json;
   }
 }

@@ -4,6 +4,7 @@ import io.distfs.shared.inspect.Holder;
 import io.distfs.shared.inspect.LockInfo;
 import io.distfs.shared.inspect.MountReport;
 import io.distfs.shared.inspect.Printable;
+import io.distfs.shared.inspect.ScopeText;
 import io.distfs.shared.inspect.SessionInfo;
 import java.util.List;
 
@@ -24,7 +25,8 @@ public final class SessionTables {
             "LAST SEEN",
             "OPEN",
             "LOCKS",
-            "DIRTY");
+            "DIRTY",
+            "SCOPE");
     for (SessionInfo session : sessions) {
       Holder holder = session.holder();
       MountReport report = session.report();
@@ -37,7 +39,8 @@ public final class SessionTables {
           Units.age(session.lastSeenMillis()),
           report == null ? UNKNOWN : Units.count(report.openFiles()),
           Units.count(session.locks()),
-          report == null ? UNKNOWN : Units.bytes(report.dirtyBytes()));
+          report == null ? UNKNOWN : Units.bytes(report.dirtyBytes()),
+          ScopeText.cell(session.scope()));
     }
     return sessions.isEmpty() ? "No mounts.\n" : table.render();
   }

@@ -1,9 +1,11 @@
 package io.distfs.cli.view;
 
 import io.distfs.shared.fs.Timestamp;
+import io.distfs.shared.inspect.ScopeText;
 import io.distfs.shared.key.Token;
 import io.distfs.shared.message.AdminAnswer;
 import io.distfs.shared.message.IssuedToken;
+import io.distfs.shared.message.ScopeInfo;
 import java.time.ZoneId;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,17 +15,27 @@ import org.jspecify.annotations.Nullable;
 /**
  * The tokens there are. Immutable.
  *
+ * @param scopes of the tokens that have one, by number
  * @param zone in which people read times
  */
-public record TokenView(AdminAnswer.Tokens answer, ZoneId zone) {
+public record TokenView(AdminAnswer.Tokens answer, Map<Integer, ScopeInfo> scopes, ZoneId zone) {
+  public TokenView {
+    scopes = Map.copyOf(scopes);
+  }
+
   /** For people. */
   public String text() {
     if (answer.tokens().isEmpty()) {
       return "There are no tokens; 'distfs token mount' creates one.\n";
     }
-    TextTable table = new TextTable("TOKEN", "FOR", "ENDS", "USES LEFT");
+    TextTable table = new TextTable("TOKEN", "FOR", "ENDS", "USES LEFT", "SCOPE");
     for (IssuedToken token : answer.tokens()) {
-      table.row(String.valueOf(token.number()), token.role().word(), end(token), usesLeft(token));
+      table.row(
+          String.valueOf(token.number()),
+          token.role().word(),
+          end(token),
+          usesLeft(token),
+          ScopeText.cell(scopes.get(token.number())));
     }
     return table.render();
   }
@@ -52,6 +64,7 @@ public record TokenView(AdminAnswer.Tokens answer, ZoneId zone) {
     json.put("endSeconds", token.end().seconds());
     json.put("ended", token.hasEnded(answer.now()));
     json.put("usesLeft", token.usesLeft() == IssuedToken.ANY_NUMBER ? null : token.usesLeft());
+    json.put("scope", ScopeText.json(scopes.get(token.number())));
     return json;
   }
 }

@@ -3,16 +3,25 @@ package io.distfs.client.admin;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.FileName;
+import io.distfs.shared.fs.FileType;
+import io.distfs.shared.id.InodeId;
 import io.distfs.shared.key.KeyId;
 import io.distfs.shared.key.Token;
 import io.distfs.shared.message.AdminAnswer;
 import io.distfs.shared.message.AdminRequest;
+import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.EnrolReply;
 import io.distfs.shared.message.KnownKey;
 import io.distfs.shared.message.MemberChange;
+import io.distfs.shared.message.Query;
+import io.distfs.shared.message.ScopeInfo;
 import io.distfs.shared.transport.AdminRpcs;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * Makes tokens, and sees to whose keys count: for root on the machine of a server. Thread-safe;
@@ -28,10 +37,43 @@ public final class AccessClient implements AutoCloseable {
 
   /** Makes a token, whose secret nobody tells a second time. */
   public Token newToken(AdminRequest.MakeToken request) {
-    return switch (ask(request)) {
+    return switch (request.scope() == null ? ask(request) : askAtLevel16(request, "scoped keys")) {
       case AdminAnswer.NewToken made -> made.token();
       case AdminAnswer other -> throw unexpected(other);
     };
+  }
+
+  /** The directory at these names from the filesystem's root. Follows no symbolic link. */
+  public InodeId directory(List<FileName> path) {
+    InodeId directory = InodeId.ROOT;
+    for (FileName name : path) {
+      var found = (Answer.Chain) client.query(new Query.Lookup(directory, List.of(name), 0));
+      if (found.steps().isEmpty()) {
+        throw new FsException(Errno.ENOENT, "'" + name + "' does not exist");
+      }
+      if (found.steps().getFirst().type() != FileType.DIRECTORY) {
+        throw new FsException(Errno.ENOTDIR, "'" + name + "' is not a directory");
+      }
+      directory = found.steps().getFirst().inode();
+    }
+    return directory;
+  }
+
+  /** The scopes of all tokens or all keys that have one, by their numbers. */
+  public Map<Integer, ScopeInfo> scopes(boolean ofTokens) {
+    SortedMap<Integer, ScopeInfo> all = new TreeMap<>();
+    try {
+      while (ask(new AdminRequest.ListScopes(ofTokens, all.isEmpty() ? 0 : all.lastKey()))
+              instanceof AdminAnswer.Scopes(var page)
+          && !page.isEmpty()) {
+        all.putAll(page);
+      }
+    } catch (FsException e) {
+      if (e.errno() != Errno.EBADMSG) { // from a leader that is older than scopes, and so has none
+        throw e;
+      }
+    }
+    return all;
   }
 
   /** All tokens, without their secrets. */
@@ -64,18 +106,24 @@ public final class AccessClient implements AutoCloseable {
 
   /** The first entries of the audit log whose numbers are above this one. */
   public AdminAnswer.Audit audit(long after) {
+    return switch (askAtLevel16(new AdminRequest.ListAudit(after), "audit log")) {
+      case AdminAnswer.Audit page -> page;
+      case AdminAnswer other -> throw unexpected(other);
+    };
+  }
+
+  private AdminAnswer askAtLevel16(AdminRequest request, String feature) {
     try {
-      return switch (ask(new AdminRequest.ListAudit(after))) {
-        case AdminAnswer.Audit page -> page;
-        case AdminAnswer other -> throw unexpected(other);
-      };
+      return ask(request);
     } catch (FsException e) {
       if (e.errno() != Errno.EBADMSG) {
         throw e;
       }
       throw new FsException(
           Errno.EOPNOTSUPP,
-          "the leader's version has no audit log; upgrade all servers, then run 'distfs upgrade --now'",
+          "the leader's version has no "
+              + feature
+              + "; upgrade all servers, then run 'distfs upgrade --now'",
           e);
     }
   }

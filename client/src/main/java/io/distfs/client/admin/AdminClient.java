@@ -329,7 +329,7 @@ public final class AdminClient implements AutoCloseable {
     return paths;
   }
 
-  private Answer query(Query query) {
+  Answer query(Query query) {
     return negotiation.ask(query);
   }
 

@@ -10,11 +10,14 @@ import io.distfs.client.vfs.ClientSettings;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.key.Scope;
 import io.distfs.shared.message.AwaitedMount;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.KeepAlive;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.Need;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.message.Result;
 import io.distfs.shared.runtime.RetryPolicy;
@@ -44,6 +47,7 @@ public final class AdminSession implements AutoCloseable {
   private static final Duration FLUSH_LIMIT = Duration.ofSeconds(25);
 
   private static final int FLUSH_ATTEMPTS_MAX = 5;
+  private static final Duration FLUSH_PAUSE = Duration.ofMillis(250);
 
   private final RpcClient rpc;
   private final ServerCalls calls;
@@ -114,8 +118,8 @@ public final class AdminSession implements AutoCloseable {
   }
 
   /**
-   * Sends a mutation, even with a read-only key, so that the audit log can record the attempt. The
-   * error is then that of {@link MetadataClient#requireWritable}.
+   * Sends a mutation, even if the key does not permit it, so that the audit log can record the
+   * attempt. The error then names the cause.
    */
   public Result change(Mutation mutation) {
     try {
@@ -124,7 +128,19 @@ public final class AdminSession implements AutoCloseable {
       if (e.errno() == Errno.EROFS) {
         metadata.requireWritable();
       }
-      throw e;
+      Scope scope = metadata.scope();
+      String refusal =
+          scope == null || e.errno() != Errno.EPERM ? null : Need.of(mutation).refusal(scope);
+      throw refusal == null ? e : new FsException(Errno.EPERM, refusal, e);
+    }
+  }
+
+  /** EPERM if the key maps users. Copies keep their owners, which only root may bring about. */
+  public void requireRoot() {
+    if (!metadata.mapped(Credentials.ROOT).isRoot()) {
+      throw new FsException(
+          Errno.EPERM,
+          "this machine's key is scoped and cannot act as root; use cp -a, or a key without a user mapping");
     }
   }
 
@@ -166,7 +182,11 @@ public final class AdminSession implements AutoCloseable {
   }
 
   private List<AwaitedMount> flushMountsAt(Optional<HostPort> leader) {
-    return rpc.ask(require(leader), MetadataRpcs.FLUSH_MOUNTS, Empty.MESSAGE, FLUSH_LIMIT);
+    // The leader limits the rate at which scoped keys make other mounts flush.
+    return AdminRetries.call(
+        new RetryPolicy(Set.of(Errno.EAGAIN), FLUSH_PAUSE, FLUSH_LIMIT),
+        () -> rpc.ask(require(leader), MetadataRpcs.FLUSH_MOUNTS, Empty.MESSAGE, FLUSH_LIMIT),
+        (_, _) -> metadata.scope() != null);
   }
 
   private static HostPort require(Optional<HostPort> leader) {

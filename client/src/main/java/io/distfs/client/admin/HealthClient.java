@@ -79,6 +79,9 @@ public final class HealthClient {
     return summary(
         client,
         (state, failure) -> {
+          if (failure.errno() == Errno.EPERM) {
+            throw failure; // the fault is the key's, not the cluster's
+          }
           // What could not be checked must not pass for healthy.
           String detail =
               "the leader did not report its health and background work: " + failure.detail();

@@ -185,7 +185,13 @@ public final class SnapshotClient {
             case ENOENT -> "no such snapshot; see 'distfs snapshot list'";
             case ENOTEMPTY -> "the directory has an entry named .snapshots; rename it first";
             case EMLINK ->
-                "the filesystem has " + SnapshotInfo.COUNT_MAX + " snapshots; delete some first";
+                session.metadata().scope() == null
+                    ? "the filesystem has "
+                        + SnapshotInfo.COUNT_MAX
+                        + " snapshots; delete some first"
+                    : "the filesystem has "
+                        + SnapshotInfo.SCOPED_COUNT_MAX
+                        + " snapshots or more, the limit for scoped keys; delete some first";
             case ENOSPC -> "the servers have no space left for metadata";
             case EROFS ->
                 session.metadata().isReadOnly()

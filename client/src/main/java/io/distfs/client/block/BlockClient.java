@@ -12,7 +12,6 @@ import io.distfs.shared.compress.FrameRange;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.BlockInfo;
-import io.distfs.shared.fs.Location;
 import io.distfs.shared.fs.Stripe;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.BlockPiece;
@@ -168,9 +167,10 @@ public final class BlockClient implements AutoCloseable {
     BlockSlice logical = new BlockSlice(block, offset, length);
     BlockSlice stored = stored(logical);
     Deadline end = Deadline.in(clock, limit);
+    Stripe stripe = CodedReader.stripeOf(block);
     return decode(
         logical,
-        block.location() instanceof Location.Coded(Stripe stripe)
+        stripe != null
             ? new CodedReader(reader).read(stored, stripe, end)
             : reader.read(block, stored.offset(), stored.length(), end));
   }

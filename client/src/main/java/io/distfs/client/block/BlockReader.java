@@ -3,6 +3,7 @@ package io.distfs.client.block;
 import io.distfs.client.call.ServerCalls;
 import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.Deadline;
+import io.distfs.client.meta.SliceBlocks;
 import io.distfs.shared.checksum.Crc32c;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.ServerInfo;
@@ -69,7 +70,7 @@ final class BlockReader {
    */
   BlockRange read(BlockInfo block, int offset, int length, Deadline deadline) {
     BlockRange found =
-        local == null || block.location().isMoved()
+        local == null || block.location().isMoved() || SliceBlocks.isSlice(block)
             ? null
             : local.read(block, offset, length, deadline);
     if (found != null) {
@@ -244,6 +245,7 @@ final class BlockReader {
         }
       }
       if (got == block.length()
+          && !SliceBlocks.isSlice(block)
           && new Crc32c().ofChecksums(Checksums.wrap(have)) != block.checksum()) {
         throw new FsException(
             Errno.EIO, "server " + server + " does not match its committed checksum");

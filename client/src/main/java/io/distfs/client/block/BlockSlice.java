@@ -11,6 +11,6 @@ public record BlockSlice(BlockInfo block, int offset, int length) {
   }
 
   BlockRead request() {
-    return new BlockRead(block.block(), offset, length);
+    return new BlockRead(block.block(), offset, length, block.ticket());
   }
 }

@@ -123,12 +123,13 @@ final class BlockWriter {
             && suffices(map, reply.forced().size(), full)
             && !isOnlyCopy(map, reply.forced().size())) {
           return new BlockInfo(
-              block,
-              data.bytes(),
-              new Crc32c().ofChecksums(job.checksums),
-              // In ring order, which spreads readers over the servers.
-              targets.stream().filter(reply.forced()::contains).toList(),
-              map.replicas());
+                  block,
+                  data.bytes(),
+                  new Crc32c().ofChecksums(job.checksums),
+                  // In ring order, which spreads readers over the servers.
+                  targets.stream().filter(reply.forced()::contains).toList(),
+                  map.replicas())
+              .withTicket(session.ticketOf(block));
         }
         failure =
             new FsException(

@@ -1,6 +1,7 @@
 package io.distfs.client.block;
 
 import io.distfs.client.clock.Deadline;
+import io.distfs.client.meta.SliceBlocks;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.Location;
 import io.distfs.shared.fs.Stripe;
@@ -24,7 +25,7 @@ record CodedReader(BlockReader reader) {
         BlockRange direct =
             stripe.members().get(part.index()).isBad()
                 ? null
-                : reader.tryShard(sliceOf(stripe, part), deadline);
+                : reader.tryShard(sliceOf(slice, stripe, part), deadline);
         int start = part.index() * stripe.shardBytes();
         ranges.add(
             direct != null
@@ -45,16 +46,18 @@ record CodedReader(BlockReader reader) {
 
   /** The slice as a server stores it; null if no single one does. */
   static @Nullable BlockSlice onServer(BlockSlice slice) {
-    if (slice.block().location() instanceof Location.Coded(Stripe stripe)) {
+    Stripe stripe = stripeOf(slice.block());
+    if (stripe != null) {
       List<Stripe.Part> parts = stripe.parts(slice.offset(), slice.length());
-      return parts.size() == 1 ? sliceOf(stripe, parts.getFirst()) : null;
+      return parts.size() == 1 ? sliceOf(slice, stripe, parts.getFirst()) : null;
     }
     return slice.block().location().isMoved() ? null : slice;
   }
 
   /** Takes over the bytes of {@link #onServer}, and gives them as those of the slice's block. */
   static BlockRange fromServer(BlockSlice slice, BlockRange read) {
-    return slice.block().location() instanceof Location.Coded(Stripe stripe)
+    Stripe stripe = stripeOf(slice.block());
+    return stripe != null
         ? inParent(slice.block(), slice.offset() - slice.offset() % stripe.shardBytes(), read)
         : read;
   }
@@ -63,17 +66,28 @@ record CodedReader(BlockReader reader) {
   static List<BlockInfo> onServers(List<BlockInfo> blocks) {
     List<BlockInfo> stored = new ArrayList<>(blocks.size());
     for (BlockInfo block : blocks) {
-      if (block.location() instanceof Location.Coded(Stripe stripe)) {
+      Stripe stripe = stripeOf(block);
+      if (stripe != null) {
         stored.addAll(stripe.shards().subList(0, stripe.code().data()));
-      } else if (!block.location().isMoved()) {
+      } else if (!block.location().isMoved() && !SliceBlocks.isSlice(block)) {
         stored.add(block);
       }
     }
     return stored;
   }
 
-  private static BlockSlice sliceOf(Stripe stripe, Stripe.Part part) {
-    return new BlockSlice(stripe.shard(part.index()), part.offset(), part.length());
+  /** The shards to read a block from; null if it has none, or its ticket does not cover them. */
+  static @Nullable Stripe stripeOf(BlockInfo block) {
+    return block.location() instanceof Location.Coded(Stripe stripe) && !SliceBlocks.isSlice(block)
+        ? stripe
+        : null;
+  }
+
+  private static BlockSlice sliceOf(BlockSlice parent, Stripe stripe, Stripe.Part part) {
+    return new BlockSlice(
+        stripe.shard(part.index()).withTicket(parent.block().ticket()),
+        part.offset(),
+        part.length());
   }
 
   /** Cuts off the padding. */

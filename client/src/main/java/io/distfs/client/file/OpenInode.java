@@ -144,7 +144,7 @@ final class OpenInode implements WriteBehind.Gathering {
     if (!(answer instanceof Answer.Map found)) {
       throw new FsException(Errno.EPROTO, "unexpected response about a file map: " + answer);
     }
-    return found.map();
+    return parts.metadata().readable(found.map());
   }
 
   /** Asks anew where the bytes from there on lie, if another client may have changed them. */
@@ -439,6 +439,13 @@ final class OpenInode implements WriteBehind.Gathering {
     return leases.areRequired() && !hasWriteBack && !batch.wasLeased() && !leases.has(inode());
   }
 
+  /** The refusals for which the servers withhold the write lease, so that writers hear of them. */
+  private boolean isWithoutLeaseByRule(Errno refusal) {
+    return refusal == Errno.EDQUOT
+        || (parts.metadata().scope() != null
+            && (refusal == Errno.EACCES || refusal == Errno.ESTALE));
+  }
+
   private void start(FlushBatch batch) {
     if (parts.outlastsOutages()) {
       batch.bePatient();
@@ -483,7 +490,7 @@ final class OpenInode implements WriteBehind.Gathering {
       if (failure != null) {
         rescue.failed(batch, failure);
       }
-      if (failure != null && failure.errno() == Errno.EDQUOT && isAwaited(batch)) {
+      if (failure != null && isWithoutLeaseByRule(failure.errno()) && isAwaited(batch)) {
         batch.noteUnacknowledged();
       }
       content.over(batch, failure);

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Has a cluster take this machine's key, by a token that somebody shows. Stateless. */
 public final class Enrolment {
@@ -29,8 +30,37 @@ public final class Enrolment {
    */
   public static void ensure(Machine machine, List<HostPort> servers, Supplier<String> token) {
     if (!machine.comesInHere() && (machine.known().isEmpty() || needsToken(machine, servers))) {
-      show(machine, Token.parse(token.get()));
+      Token given = Token.parse(token.get());
+      requireRemote(given, servers);
+      show(machine, given);
     }
+  }
+
+  /**
+   * Has the cluster compare a token with the rights that this machine's key has already.
+   *
+   * @return a warning; null if they agree
+   * @throws FsException EACCES if a scope differs; EHOSTDOWN if no server responds
+   */
+  public static @Nullable String compare(Machine machine, List<HostPort> servers, Token token) {
+    requireRemote(token, servers);
+    List<HostPort> remote =
+        machine.withLearned(servers).stream()
+            .filter(server -> !ServersHere.isHere(server))
+            .toList();
+    if (remote.isEmpty() || token.role() != Token.Role.MOUNT) {
+      return null;
+    }
+    if (token.servers().stream().noneMatch(named -> machine.known().hasServer(named::has))) {
+      String foreign = "the token names no server that this machine knows";
+      if (token.isScoped()) {
+        throw new FsException(
+            Errno.EACCES, foreign + "; create a new one with 'distfs token mount'");
+      }
+      return foreign + "; mounting with this machine's key";
+    }
+    return TokenCall.showAgain(machine.tls(), remote, EnrolRequest.of(token, Machine.hostName()))
+        .warning();
   }
 
   /** Whether remote servers refuse this machine's key, or it has no reason to trust theirs. */
@@ -54,6 +84,14 @@ public final class Enrolment {
           machine.withLearned(remote).stream().filter(server -> !remote.contains(server)).toList());
     }
     return met.stream().noneMatch(machine.known()::isServer) && !machine.hasDiscoveredServer();
+  }
+
+  private static void requireRemote(Token token, List<HostPort> servers) {
+    if (token.isScoped() && servers.stream().anyMatch(ServersHere::isHere)) {
+      throw new FsException(
+          Errno.EACCES,
+          "a scoped token cannot confine a mount of a server on this machine, where no key counts; use it on a client");
+    }
   }
 
   private static void show(Machine machine, Token token) {

@@ -18,6 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -210,5 +211,12 @@ public final class KnownServers {
         .filter(server -> !server.key().isEmpty() && !server.address().isEmpty())
         .map(server -> HostPort.parse(server.address()))
         .toList();
+  }
+
+  /** Whether the key of any known server passes a test. */
+  boolean hasServer(Predicate<KeyId> test) {
+    return clusters.values().stream()
+        .flatMap(Collection::stream)
+        .anyMatch(server -> test.test(KeyId.parse(server.key())));
   }
 }

@@ -1,8 +1,12 @@
 package io.distfs.client.meta;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.distfs.shared.fs.ByteString;
+import io.distfs.shared.message.Result;
 import io.distfs.shared.runtime.Scheduler;
+import java.util.Map;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -44,6 +48,12 @@ final class BlockGrants {
   @GuardedBy("lock")
   private OptionalLong usedSinceNanos = OptionalLong.empty();
 
+  /**
+   * Of the grants whose IDs are unused or in use, by their first ID. Only a scoped key gets any.
+   */
+  @GuardedBy("lock")
+  private final TreeMap<Long, ByteString> tickets = new TreeMap<>();
+
   BlockGrants(IdGrants ids) {
     this.ids = ids;
   }
@@ -63,6 +73,34 @@ final class BlockGrants {
         inUse.add(used);
       }
       return id;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Keeps the ticket of a grant, if it has one, before any of its IDs is taken. */
+  void noteTicket(Result.Granted grant) {
+    if (grant.ticket().length() == 0) {
+      return;
+    }
+    lock.lock();
+    try {
+      Long oldestNeeded = tickets.floorKey(closeBelow());
+      if (oldestNeeded != null) {
+        tickets.headMap(oldestNeeded).clear();
+      }
+      tickets.put(grant.first(), grant.ticket());
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** The ticket of an ID that is in use; empty if there is none. */
+  ByteString ticketOf(long id) {
+    lock.lock();
+    try {
+      Map.Entry<Long, ByteString> grant = tickets.floorEntry(id);
+      return grant == null ? ByteString.EMPTY : grant.getValue();
     } finally {
       lock.unlock();
     }

@@ -9,6 +9,7 @@ import io.distfs.client.clock.Deadline;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
@@ -321,6 +322,11 @@ public final class MetaSession {
     }
   }
 
+  /** Internal: what a scoped key reads a block in use back with; otherwise empty. */
+  public ByteString ticketOf(BlockId block) {
+    return blocks.ticketOf(block.value());
+  }
+
   /** The block stands in a submitted command, or never will. */
   public void retire(BlockId block) {
     blocks.retire(block.value());
@@ -489,6 +495,7 @@ public final class MetaSession {
         asked.whenComplete(
             (outcome, _) -> {
               if (outcome != null && outcome.result() instanceof Result.Granted granted) {
+                blocks.noteTicket(granted);
                 grants.refilled(granted);
                 onGranted.run();
               } else {

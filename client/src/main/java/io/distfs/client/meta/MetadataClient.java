@@ -15,8 +15,11 @@ import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.ByteString;
+import io.distfs.shared.fs.Credentials;
+import io.distfs.shared.fs.FileMap;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.inspect.WaitReason;
+import io.distfs.shared.key.Scope;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.KeepAlive;
 import io.distfs.shared.message.Mutation;
@@ -90,6 +93,7 @@ public final class MetadataClient implements AutoCloseable {
   private final OrphanReporter orphans;
   private final LockWaiter lockWaiter;
   private final OwnContents contents = new OwnContents();
+  private final SliceBlocks slices = new SliceBlocks();
   private final Owner owner;
 
   /** Who connects, where to, and how long an operation may take. */
@@ -194,8 +198,56 @@ public final class MetadataClient implements AutoCloseable {
       leader = leaders.await(silence, busy, end);
     }
     LOG.info("connected; leader is {}", leader);
-    readOnly = keeper.session(end).readOnly;
+    readOnly = firstSession(end).readOnly;
     startTicking();
+  }
+
+  /** Only a scoped key is refused a plain session, so no other key pays for the query. */
+  private MetaSession firstSession(Deadline end) {
+    try {
+      return keeper.session(end);
+    } catch (FsException refusal) {
+      if (refusal.errno() != Errno.EACCES) {
+        throw refusal;
+      }
+      keeper.setScope(askScope(refusal));
+      return keeper.session(end);
+    }
+  }
+
+  private Scope askScope(FsException refusal) {
+    try {
+      if (queryPatiently(new Query.GetScope()) instanceof Answer.KeyScope(Scope scope)) {
+        return scope;
+      }
+    } catch (FsException e) {
+      refusal.addSuppressed(e);
+    }
+    throw refusal;
+  }
+
+  /**
+   * What the servers confine this client's key to; null if it is not scoped. Known once connected.
+   */
+  public @Nullable Scope scope() {
+    return keeper.scope();
+  }
+
+  /** The topmost directory that this client reaches. */
+  public InodeId root() {
+    Scope scope = scope();
+    return scope == null ? InodeId.ROOT : scope.root();
+  }
+
+  /** The credentials that a caller acts with under this client's key. */
+  public Credentials mapped(Credentials caller) {
+    Scope scope = scope();
+    return scope == null ? caller : scope.mapping().apply(caller);
+  }
+
+  /** Internal: a file map as this client reads by it. See {@link SliceBlocks}. */
+  public FileMap readable(FileMap map) {
+    return slices.resolve(map);
   }
 
   /** Internal. A successor takes the key for writable: the kernel enforces a read-only mount. */

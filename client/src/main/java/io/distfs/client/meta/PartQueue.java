@@ -1,9 +1,10 @@
 package io.distfs.client.meta;
 
 import io.distfs.shared.error.Errno;
-import io.distfs.shared.fs.BlockInfo;
+import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.Need;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Result;
 import java.util.ArrayDeque;
@@ -131,18 +132,10 @@ final class PartQueue {
   long lowestHeldBlock() {
     return barriers
         .held()
-        .flatMap(pending -> blocksOf(pending.change.part().mutation()).stream())
-        .mapToLong(block -> block.block().value())
+        .flatMap(pending -> Need.of(pending.change.part().mutation()).blocks().stream())
+        .mapToLong(BlockId::value)
         .min()
         .orElse(Long.MAX_VALUE);
-  }
-
-  private static List<BlockInfo> blocksOf(Mutation mutation) {
-    return switch (mutation) {
-      case Mutation.WriteData write -> write.blocks();
-      case Mutation.RelocateData move -> move.blocks();
-      default -> List.of();
-    };
   }
 
   private static long older(long nanos, DirtyChange change) {

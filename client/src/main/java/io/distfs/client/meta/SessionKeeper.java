@@ -11,6 +11,7 @@ import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.ByteString;
+import io.distfs.shared.key.Scope;
 import io.distfs.shared.message.Command;
 import io.distfs.shared.message.KeepAlive;
 import io.distfs.shared.message.Mutation;
@@ -68,6 +69,9 @@ final class SessionKeeper {
 
   /** The last session opened, alive or not. */
   private volatile @Nullable MetaSession last;
+
+  /** What the client takes its key's scope to be. The leader opens no session if that is wrong. */
+  private volatile @Nullable Scope scope;
 
   private final OutageLog outage = new OutageLog();
   private final ReentrantLock lock = Scheduler.current().newLock();
@@ -140,6 +144,14 @@ final class SessionKeeper {
 
   KeepAliveSender sender() {
     return sender;
+  }
+
+  @Nullable Scope scope() {
+    return scope;
+  }
+
+  void setScope(@Nullable Scope known) {
+    scope = known;
   }
 
   /** The live session, opened if need be; blocks then. */
@@ -331,7 +343,7 @@ final class SessionKeeper {
   private MetaSession open(Deadline deadline) {
     // Otherwise a change could be committed on top of a loss that is not fenced yet.
     awaitLossHandled();
-    Mutation.OpenSession open = new Mutation.OpenSession(nonce, clientName);
+    Mutation.OpenSession open = new Mutation.OpenSession(nonce, clientName, scope);
     Command command = Command.system(open);
     while (true) {
       HostPort leader = leaders.await(deadline);

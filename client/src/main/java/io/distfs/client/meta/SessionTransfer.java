@@ -4,6 +4,8 @@ import io.distfs.client.clock.Deadline;
 import io.distfs.client.journal.InheritedState;
 import io.distfs.client.journal.StateRecord;
 import io.distfs.shared.cluster.HostPort;
+import io.distfs.shared.key.Scope;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Passes the session of a {@link MetadataClient} between processes. Not part of the supported API.
@@ -20,6 +22,11 @@ public final class SessionTransfer {
     this.leaders = leaders;
     this.orphans = orphans;
     this.startTicking = startTicking;
+  }
+
+  /** Takes the scope that the mount's first daemon has learned, which needs no server. */
+  public void inheritScope(@Nullable Scope scope) {
+    keeper.setScope(scope);
   }
 
   /** Reaches the leader without a session. ETIMEDOUT. */

@@ -337,7 +337,9 @@ public final class Prefetcher implements MapSource {
   }
 
   private List<FileMap> fetchMaps(Query.Prefetch query) {
-    return metadata.prefetch(query) instanceof Answer.Maps all ? all.maps() : List.of();
+    return metadata.prefetch(query) instanceof Answer.Maps all
+        ? all.maps().stream().map(metadata::readable).toList()
+        : List.of();
   }
 
   private void fetchListings(Query.Prefetch query, long sentNanos) {

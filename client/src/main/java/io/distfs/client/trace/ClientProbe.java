@@ -2,10 +2,12 @@ package io.distfs.client.trace;
 
 import io.distfs.shared.inspect.Holder;
 import io.distfs.shared.inspect.Traffic;
+import io.distfs.shared.key.Scope;
 import io.distfs.shared.metrics.Metrics;
 import io.distfs.shared.transport.RpcMetrics;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** Reads a running client's state for monitoring. Thread-safe; never blocks. */
 public interface ClientProbe {
@@ -20,6 +22,9 @@ public interface ClientProbe {
   boolean knowsLeader();
 
   boolean hasReadOnlyKey();
+
+  /** Null unless the key is scoped. */
+  @Nullable Scope scope();
 
   /** Whether the client holds nothing that the servers lack. */
   boolean isClean();

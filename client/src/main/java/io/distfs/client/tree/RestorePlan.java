@@ -71,7 +71,8 @@ public final class RestorePlan {
     this.access = access;
     this.scope = new RestoreScope(access, wanted, current);
     this.top = SnapshotIds.live(current);
-    QuotaListing.all(access::query)
+    // The servers still refuse each copy that passes a quota which a scoped key cannot list.
+    (access.scope() == null ? QuotaListing.all(access::query) : quotasAbove())
         .forEach(status -> quotas.put(status.quota().owner(), new Growth(status)));
   }
 

@@ -3,6 +3,7 @@ package io.distfs.client.tree;
 import io.distfs.client.meta.MetadataClient;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.key.Scope;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
@@ -10,6 +11,7 @@ import io.distfs.shared.message.Query;
 import io.distfs.shared.message.Result;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The requests that the tree operations send. Refusals are thrown as FsException. */
 public interface TreeAccess {
@@ -18,6 +20,11 @@ public interface TreeAccess {
 
   /** Sends mutations in order, without waiting in between, and returns their outcomes. */
   List<Outcome> send(List<Mutation> mutations);
+
+  /** Null unless the key is scoped. */
+  default @Nullable Scope scope() {
+    return null;
+  }
 
   /** Sends one mutation that has to succeed. */
   default Result mutate(Mutation mutation) {
@@ -58,6 +65,11 @@ public interface TreeAccess {
     return new TreeAccess() {
       // Commands in flight, which share log entries.
       private static final int WINDOW = 64;
+
+      @Override
+      public @Nullable Scope scope() {
+        return metadata.scope();
+      }
 
       @Override
       public Answer query(Query query) {

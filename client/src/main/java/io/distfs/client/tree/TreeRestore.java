@@ -1,15 +1,21 @@
 package io.distfs.client.tree;
 
+import io.distfs.client.meta.MetadataClient;
 import io.distfs.rules.inode.Protection;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SnapshotIds;
+import io.distfs.shared.key.Scope;
+import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.FeatureLevel;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.Need;
 import io.distfs.shared.message.Outcome;
+import io.distfs.shared.message.Query;
 import io.distfs.shared.message.Result;
 import io.distfs.shared.message.SessionMode;
 import io.distfs.shared.setting.Setting;
@@ -20,6 +26,9 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +45,7 @@ public final class TreeRestore {
   private final TreeCopy copy;
   private final ArrayDeque<Difference> directories = new ArrayDeque<>();
   private final List<Step> steps = new ArrayList<>();
-  private final List<Mutation> settings = new ArrayList<>();
+  private final List<Mutation.ChangeSettings> settings = new ArrayList<>();
   private long drafts;
   private long removed;
   private long failed;
@@ -48,6 +57,9 @@ public final class TreeRestore {
 
     /** An entry stays as it is; the others are still restored. */
     void failed(Difference entry, String reason);
+
+    /** Settings of a directory, given by its path, do not come back. */
+    default void skipped(ByteString directory, Set<Setting> settings, String reason) {}
   }
 
   /** Numbers of directory entries. */
@@ -80,10 +92,11 @@ public final class TreeRestore {
 
   /**
    * Lets the session's drafts pass quotas, so that only the result has to fit, which a {@link
-   * RestorePlan} must have checked. Below feature level 15 the drafts have to fit too.
+   * RestorePlan} must have checked. Below feature level 15, and with a scoped key, the drafts have
+   * to fit too.
    */
   public static void passQuotas(TreeAccess access, int level) {
-    if (level >= FeatureLevel.RESILIENCE) {
+    if (level >= FeatureLevel.RESILIENCE && access.scope() == null) {
       access.mutate(new Mutation.SetSessionMode(SessionMode.RESTORING));
     }
   }
@@ -138,8 +151,47 @@ public final class TreeRestore {
 
   /** Once the copies have their names: a schedule would take snapshots of a draft. */
   private void sendSettings() {
-    settings.forEach(access::mutateIfThere);
+    settings.forEach(this::send);
     settings.clear();
+  }
+
+  /** A scoped key brings back those that it may set. */
+  private void send(Mutation.ChangeSettings change) {
+    Scope confined = access.scope();
+    Map<Setting, Long> permitted = new TreeMap<>();
+    Map<String, Set<Setting>> refused = new TreeMap<>();
+    change
+        .values()
+        .forEach(
+            (setting, value) -> {
+              String refusal =
+                  confined == null
+                      ? null
+                      : Need.of(new Mutation.ChangeSettings(change.owner(), Map.of(setting, value)))
+                          .refusal(confined);
+              if (refusal == null) {
+                permitted.put(setting, value);
+              } else {
+                refused.computeIfAbsent(refusal, _ -> new TreeSet<>()).add(setting);
+              }
+            });
+    if (!permitted.isEmpty()) {
+      access.mutateIfThere(new Mutation.ChangeSettings(change.owner(), permitted));
+    }
+    refused.forEach(
+        (reason, skipped) ->
+            listener.skipped(pathOf(new InodeId(change.owner().id())), skipped, reason));
+  }
+
+  private ByteString pathOf(InodeId directory) {
+    try {
+      return ((Answer.Bytes) access.query(new Query.GetPath(directory))).bytes();
+    } catch (FsException e) {
+      if (!MetadataClient.isRefusal(e)) {
+        throw e;
+      }
+      return ByteString.of("inode " + directory); // removed since, or too deep
+    }
   }
 
   private void restoreDirectory(Difference directory) {

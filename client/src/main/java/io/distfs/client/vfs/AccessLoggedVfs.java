@@ -57,6 +57,11 @@ public final class AccessLoggedVfs implements Vfs {
   }
 
   @Override
+  public InodeId root() {
+    return inner.root();
+  }
+
+  @Override
   public Attributes lookup(InodeId parent, FileName name) {
     return node(() -> inner.lookup(parent, name), "lookup", parent, name);
   }

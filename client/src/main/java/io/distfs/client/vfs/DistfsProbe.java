@@ -9,6 +9,7 @@ import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.inspect.Holder;
 import io.distfs.shared.inspect.MountReport;
 import io.distfs.shared.inspect.Traffic;
+import io.distfs.shared.key.Scope;
 import io.distfs.shared.metrics.Metrics;
 import io.distfs.shared.transport.MonitoringRpcs;
 import io.distfs.shared.transport.PeerRpc;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** The {@link ClientProbe} of a client that talks to real servers. */
 record DistfsProbe(PeerRpc rpc, MetadataClient metadata, Files files, LongSupplier openFiles)
@@ -50,6 +52,11 @@ record DistfsProbe(PeerRpc rpc, MetadataClient metadata, Files files, LongSuppli
   @Override
   public boolean hasReadOnlyKey() {
     return metadata.isReadOnly();
+  }
+
+  @Override
+  public @Nullable Scope scope() {
+    return metadata.scope();
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.distfs.client.vfs;
 
+import static io.distfs.rules.inode.CacheView.CAPABILITY;
+
 import io.distfs.client.access.AccessTimes;
 import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.ClientClock;
@@ -152,6 +154,11 @@ final class DistfsVfs implements Vfs {
   }
 
   @Override
+  public InodeId root() {
+    return metadata.root();
+  }
+
+  @Override
   public Attributes lookup(InodeId parent, FileName name) {
     Attributes found = refusedOpens.lookup(parent, name);
     if (SnapshotNumbers.isList(parent)) {
@@ -193,7 +200,8 @@ final class DistfsVfs implements Vfs {
 
   @Override
   public Attributes setAttributes(
-      InodeId inode, @Nullable OpenFile through, AttributeChange change, Credentials credentials) {
+      InodeId inode, @Nullable OpenFile through, AttributeChange change, Credentials caller) {
+    Credentials credentials = metadata.mapped(caller);
     OpenHandle handle = through == null ? null : opened.sound(through);
     if (handle != null && change.size() != null) {
       handle.requireChangeable();
@@ -229,7 +237,7 @@ final class DistfsVfs implements Vfs {
 
   @Override
   public void setFlags(InodeId inode, int flags, Credentials credentials) {
-    inodeChanges.setFlags(inode, flags, credentials);
+    inodeChanges.setFlags(inode, flags, metadata.mapped(credentials));
   }
 
   @Override
@@ -251,24 +259,25 @@ final class DistfsVfs implements Vfs {
   public Attributes makeNode(
       InodeId parent, FileName name, NewMode mode, long rdev, Credentials credentials) {
     runs.added(parent);
-    return changes.makeNode(parent, name, mode, rdev, credentials);
+    return changes.makeNode(parent, name, mode, rdev, metadata.mapped(credentials));
   }
 
   @Override
   public Attributes makeSymlink(
       InodeId parent, FileName name, ByteString target, Credentials credentials) {
     runs.added(parent);
-    return changes.makeSymlink(parent, name, target, credentials);
+    return changes.makeSymlink(parent, name, target, metadata.mapped(credentials));
   }
 
   @Override
   public void unlink(InodeId parent, FileName name, Credentials credentials) {
-    changes.remove(parent, name, new Mutation.Unlink(parent, name, credentials));
+    changes.remove(parent, name, new Mutation.Unlink(parent, name, metadata.mapped(credentials)));
   }
 
   @Override
   public void removeDirectory(InodeId parent, FileName name, Credentials credentials) {
-    changes.remove(parent, name, new Mutation.RemoveDirectory(parent, name, credentials));
+    changes.remove(
+        parent, name, new Mutation.RemoveDirectory(parent, name, metadata.mapped(credentials)));
   }
 
   @Override
@@ -276,7 +285,8 @@ final class DistfsVfs implements Vfs {
     long run = changes.takesRuns() ? runs.removing(parent, process) : 0;
     arrivals.expect();
     Attributes before = cache.lastKnown(parent, name);
-    changes.remove(parent, name, new Mutation.Unlink(parent, name, credentials, run));
+    changes.remove(
+        parent, name, new Mutation.Unlink(parent, name, metadata.mapped(credentials), run));
     if (before != null && before.trashedLinks() > 0 && before.liveLinks() > 0) {
       undoKernelCount(before);
     }
@@ -307,7 +317,7 @@ final class DistfsVfs implements Vfs {
         new Mutation.RemoveDirectory(
             parent,
             name,
-            credentials,
+            metadata.mapped(credentials),
             runs.removing(parent, process),
             runs.emptying(directory, process)));
     runs.removed(directory);
@@ -327,14 +337,14 @@ final class DistfsVfs implements Vfs {
   @Override
   public ByteString getServiceAttribute(InodeId inode, ByteString name, Credentials user) {
     files.syncNames(); // the servers judge, and must know of earlier changes
-    return services.get(inode, ServiceAttribute.parse(name), user);
+    return services.get(inode, ServiceAttribute.parse(name), metadata.mapped(user));
   }
 
   @Override
   public void setServiceAttribute(
       InodeId inode, ByteString name, ByteString value, Credentials user) {
     files.syncNames();
-    services.set(inode, ServiceAttribute.parse(name), value, user);
+    services.set(inode, ServiceAttribute.parse(name), value, metadata.mapped(user));
   }
 
   @Override
@@ -346,41 +356,46 @@ final class DistfsVfs implements Vfs {
       int flags,
       Credentials credentials) {
     runs.added(newParent);
-    changes.rename(new Mutation.Rename(parent, name, newParent, newName, flags, credentials));
+    changes.rename(
+        new Mutation.Rename(parent, name, newParent, newName, flags, metadata.mapped(credentials)));
   }
 
   @Override
   public Attributes link(
       InodeId inode, InodeId newParent, FileName newName, Credentials credentials) {
     runs.added(newParent);
-    return merged(changes.link(inode, newParent, newName, credentials));
+    return merged(changes.link(inode, newParent, newName, metadata.mapped(credentials)));
   }
 
   @Override
   public OpenFile create(
       InodeId parent, FileName name, NewMode mode, int openFlags, Credentials credentials) {
     runs.added(parent);
-    return limit.open(() -> opener.create(parent, name, mode, openFlags, credentials));
+    return limit.open(
+        () -> opener.create(parent, name, mode, openFlags, metadata.mapped(credentials)));
   }
 
   @Override
   public OpenFile createUnnamed(
       InodeId directory, NewMode mode, int openFlags, Credentials credentials) {
-    return limit.open(() -> opener.createUnnamed(directory, mode, openFlags, credentials));
+    return limit.open(
+        () -> opener.createUnnamed(directory, mode, openFlags, metadata.mapped(credentials)));
   }
 
   @Override
   public OpenFile open(InodeId inode, int openFlags, Credentials credentials) {
     InodeId directory = resolver.lastDirectoryOf(inode);
     Runnable beforeWriting = () -> inodeChanges.beforeWriting(inode);
-    OpenHandle handle = limit.open(() -> opener.open(inode, openFlags, credentials, beforeWriting));
+    OpenHandle handle =
+        limit.open(
+            () -> opener.open(inode, openFlags, metadata.mapped(credentials), beforeWriting));
     handle.descriptor().foundIn(directory);
     return handle;
   }
 
   @Override
   public OpenFile openNameless(InodeId inode, int openFlags, Credentials credentials) {
-    return limit.open(() -> opener.openNameless(inode, openFlags, credentials));
+    return limit.open(() -> opener.openNameless(inode, openFlags, metadata.mapped(credentials)));
   }
 
   @Override
@@ -477,7 +492,7 @@ final class DistfsVfs implements Vfs {
 
   @Override
   public boolean dropPrivileges(InodeId inode, Supplier<Credentials> writer) {
-    return inodeChanges.dropPrivileges(inode, writer);
+    return inodeChanges.dropPrivileges(inode, () -> metadata.mapped(writer.get()));
   }
 
   @Override
@@ -614,26 +629,28 @@ final class DistfsVfs implements Vfs {
     XattrNames.requireChangeable(name);
     XattrValues.requireFitting(value);
     int known = flags | Mutation.SetXattr.SAME_STAYS;
-    Mutation set = new Mutation.SetXattr(inode, name, value, known, credentials);
+    Mutation set = new Mutation.SetXattr(inode, name, value, known, metadata.mapped(credentials));
     inodeChanges.xattr(inode, set);
   }
 
   @Override
   public void removeXattr(InodeId inode, ByteString name, Credentials credentials) {
     XattrNames.requireChangeable(name);
-    Mutation remove = new Mutation.RemoveXattr(inode, name, credentials);
+    // A write removes capabilities in root's name, which the servers permit under any mapping.
+    Credentials remover = name.equals(CAPABILITY) ? credentials : metadata.mapped(credentials);
+    Mutation remove = new Mutation.RemoveXattr(inode, name, remover);
     inodeChanges.xattr(inode, remove);
   }
 
   @Override
   public FilesystemStatistics statistics() {
     files.syncClosed();
-    return statistics.get(InodeId.ROOT);
+    return statistics.get(root());
   }
 
   @Override
   public FilesystemStatistics statistics(InodeId asked) {
-    return asked.equals(InodeId.ROOT) ? statistics() : statistics.get(asked);
+    return asked.equals(root()) ? statistics() : statistics.get(asked);
   }
 
   @Override

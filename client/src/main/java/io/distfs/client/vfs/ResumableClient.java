@@ -16,6 +16,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.key.Scope;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.transport.PeerRpc;
@@ -30,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -141,6 +143,11 @@ public final class ResumableClient {
   ResumableClient asSuccessor() {
     leases.setPaused(true);
     return this;
+  }
+
+  /** See {@link SessionTransfer#inheritScope}. Before any other use of a successor. */
+  public void inheritScope(@Nullable Scope scope) {
+    metadata.transfer().inheritScope(scope);
   }
 
   /** The filesystem and its probe. */

@@ -78,7 +78,7 @@ final class UserServices {
 
   /** How many removals have not arrived in the trash. */
   long pendingRemovals() {
-    return trash(InodeId.ROOT, 0, 0, Credentials.ROOT).pending();
+    return trash(metadata.root(), 0, 0, metadata.mapped(Credentials.ROOT)).pending();
   }
 
   private Answer snapshots(InodeId directory, long after, Credentials user) {

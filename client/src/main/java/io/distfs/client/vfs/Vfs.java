@@ -40,6 +40,11 @@ public interface Vfs extends AutoCloseable {
   /** SEEK_HOLE of lseek(2). */
   int SEEK_HOLE = 4;
 
+  /** The directory that paths start at: the filesystem's root, or that of a scoped key's tree. */
+  default InodeId root() {
+    return InodeId.ROOT;
+  }
+
   /** The inode a name leads to. ENOENT, ENOTDIR. */
   Attributes lookup(InodeId parent, FileName name);
 

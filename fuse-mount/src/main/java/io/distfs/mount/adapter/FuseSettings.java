@@ -1,5 +1,6 @@
 package io.distfs.mount.adapter;
 
+import io.distfs.shared.key.UserMapping;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -16,6 +17,7 @@ import java.util.Set;
  * @param directIo whether every file is opened past the kernel's page cache
  * @param unshared whether no other mount uses these files
  * @param nodes which directory is the root of the mount
+ * @param mapping which users the callers act as
  */
 public record FuseSettings(
     String mountPoint,
@@ -26,7 +28,8 @@ public record FuseSettings(
     Duration entryTimeout,
     boolean directIo,
     boolean unshared,
-    NodeIds nodes) {
+    NodeIds nodes,
+    UserMapping mapping) {
   /** The type of the filesystem is {@code fuse.} and this. */
   public static final String SUBTYPE = "distfs";
 
@@ -37,10 +40,39 @@ public record FuseSettings(
   private static final Set<String> UNKNOWN_TO_LIBFUSE = Set.of("strictatime", "nodiratime");
 
   public FuseSettings {
-    options = List.copyOf(options);
+    // The kernel would judge callers who act as another user by their own IDs.
+    boolean isOneUser = mapping instanceof UserMapping.User;
+    options =
+        options.stream()
+            .filter(option -> !(isOneUser && option.equals("default_permissions")))
+            .toList();
     if (threads < 1 || threads > THREADS_MAX) {
       throw new IllegalArgumentException("threads out of range 1.." + THREADS_MAX + ": " + threads);
     }
+  }
+
+  /** Without a mapping. */
+  public FuseSettings(
+      String mountPoint,
+      String source,
+      List<String> options,
+      int threads,
+      Duration attributeTimeout,
+      Duration entryTimeout,
+      boolean directIo,
+      boolean unshared,
+      NodeIds nodes) {
+    this(
+        mountPoint,
+        source,
+        options,
+        threads,
+        attributeTimeout,
+        entryTimeout,
+        directIo,
+        unshared,
+        nodes,
+        UserMapping.none());
   }
 
   /** Whether it is a fuseblk mount, to which the kernel forwards sync(2) and umount(2). */

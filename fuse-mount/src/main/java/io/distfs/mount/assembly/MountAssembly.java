@@ -41,6 +41,8 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.error.Reasons;
 import io.distfs.shared.http.HttpSettings;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.key.Scope;
+import io.distfs.shared.key.UserMapping;
 import io.distfs.shared.metrics.Metrics;
 import io.distfs.shared.sizing.Hardware;
 import io.distfs.shared.sizing.MemorySetting;
@@ -248,7 +250,11 @@ public final class MountAssembly {
     Vfs vfs = frontOf(settings, backend.client);
     MountMonitoring monitoring = null;
     Duration deadline = settings.config().get(MountKeys.OPERATION_DEADLINE);
+    Scope scope = backend.client.probe().scope();
     try {
+      if (scope != null) {
+        ScopedMounts.requirePossible(scope, vfs, settings.config());
+      }
       if (embedded != null) {
         TopFolder.giveToMaker(vfs, embedded.data());
       } else if (settings.config().get(MountKeys.OWN_ROOT)) {
@@ -259,7 +265,7 @@ public final class MountAssembly {
       InodeId root = Subdirectory.find(vfs, settings.config().get(MountKeys.SUBDIR));
       FuseAdapter fuse =
           open(
-              fuseSettings(settings, servers, point, root),
+              fuseSettings(settings, servers, point, root, scope),
               settings.config(),
               vfs,
               monitoring.calls(),
@@ -282,7 +288,8 @@ public final class MountAssembly {
                     root,
                     direct.transfer().protocol(),
                     backend.client.probe().hasReadOnlyKey(),
-                    SuccessorAssembly.fixed(settings)));
+                    SuccessorAssembly.fixed(settings),
+                    scope));
       }
       RunningMount mount =
           new RunningMount(
@@ -392,7 +399,11 @@ public final class MountAssembly {
   }
 
   static FuseSettings fuseSettings(
-      MountSettings settings, List<HostPort> servers, Path point, InodeId root) {
+      MountSettings settings,
+      List<HostPort> servers,
+      Path point,
+      InodeId root,
+      @Nullable Scope scope) {
     Config config = settings.config();
     return new FuseSettings(
         point.toString(),
@@ -403,7 +414,8 @@ public final class MountAssembly {
         MountKeys.timeout(config, MountKeys.ENTRY_TIMEOUT),
         settings.options().directIo(),
         config.get(MountKeys.UNSHARED),
-        new NodeIds(root));
+        new NodeIds(root),
+        scope == null ? UserMapping.none() : scope.mapping());
   }
 
   /** The kernel shows the mount before the first request is answered; callers want it to work. */

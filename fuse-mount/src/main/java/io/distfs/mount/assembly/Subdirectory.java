@@ -12,9 +12,9 @@ import io.distfs.shared.id.InodeId;
 final class Subdirectory {
   private Subdirectory() {}
 
-  /** The directory at a path from the filesystem's root. ENOENT, ENOTDIR, EINVAL. */
+  /** The directory at a path from {@link Vfs#root}. ENOENT, ENOTDIR, EINVAL. */
   static InodeId find(Vfs vfs, String path) {
-    InodeId directory = InodeId.ROOT;
+    InodeId directory = vfs.root();
     for (String name : path.split("/", -1)) {
       if (name.equals("..")) {
         throw refusal(Errno.EINVAL, path, "'..' is not allowed");

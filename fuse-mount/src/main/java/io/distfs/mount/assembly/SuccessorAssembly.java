@@ -59,13 +59,15 @@ final class SuccessorAssembly {
             identity.cluster(),
             MountAssembly.clientSettings(settings, servers, identity.point()).withMachine(machine),
             state.records());
+    client.inheritScope(identity.scope());
     Vfs vfs = MountAssembly.frontOf(settings, client.monitored());
     MountMonitoring monitoring = MountAssembly.monitoring(null, client.monitored().probe(), null);
     monitoring.calls().setSlowCall(config.get(MountKeys.SLOW_CALL));
     DirectMount fuse =
         DirectMount.successor(
             predecessor.device(),
-            MountAssembly.fuseSettings(settings, servers, identity.point(), identity.root()),
+            MountAssembly.fuseSettings(
+                settings, servers, identity.point(), identity.root(), identity.scope()),
             vfs,
             monitoring.calls(),
             new DirectMount.Recording(client, state));

@@ -27,7 +27,7 @@ final class TopFolder {
    * been used before is left as it is.
    */
   static void giveToMaker(Vfs vfs, Path data) {
-    if (Unmounter.isRoot()) {
+    if (Unmounter.isRoot() || !vfs.root().equals(InodeId.ROOT)) {
       return;
     }
     Attributes top = vfs.getAttributes(InodeId.ROOT);

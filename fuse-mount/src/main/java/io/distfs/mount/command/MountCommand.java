@@ -2,6 +2,7 @@ package io.distfs.mount.command;
 
 import io.distfs.client.machine.Machine;
 import io.distfs.mount.assembly.MountAssembly;
+import io.distfs.mount.assembly.ScopedMounts;
 import io.distfs.mount.config.MountKeys;
 import io.distfs.mount.config.MountSettings;
 import io.distfs.mount.option.MountOptions;
@@ -179,11 +180,12 @@ final class MountCommand implements Callable<Integer> {
       MountMain.complain(MountMain.words(e), invocation);
       return ExitCodes.USAGE; // whatever is wrong with what was given, a missing file too
     }
+    TokenSource tokens = new TokenSource(tokenFile == null ? null : tokenPath(tokenFile));
     if (isDone(settings)) {
+      tokens.compareUnused(MountAssembly.machine(settings, null), settings.config());
       System.out.println(settings.mountPoint() + " is mounted already.");
       return ExitCodes.OK;
     }
-    TokenSource tokens = new TokenSource(tokenFile == null ? null : tokenPath(tokenFile));
     Machine machine = MountAssembly.machine(settings, recorded == null ? null : recorded.machine());
     // The machine of an existing mount is known, and its successor must not wait for servers.
     boolean continues =
@@ -213,7 +215,9 @@ final class MountCommand implements Callable<Integer> {
         && !wantsProcess
         && !settings.config().isGiven(MountKeys.SUBDIR)
         && MountPoint.isServedFrom(
-            settings.mountPoint(), MountAssembly.names(settings.config().get(MountKeys.SERVERS)));
+            settings.mountPoint(),
+            MountAssembly.names(settings.config().get(MountKeys.SERVERS)),
+            top -> ScopedMounts.isTreeOfKey(top, settings.config()));
   }
 
   /** What to do next, for who mounts on a machine for the first time. */

@@ -11,8 +11,10 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.key.Token;
 import io.distfs.shared.key.TokenInput;
 import io.distfs.shared.runtime.RetryPolicy;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Gets a token from whoever mounts, when the servers want one. Confined to the main thread. */
@@ -46,12 +48,64 @@ final class TokenSource {
     if (machine == null || (file == null && servers.stream().allMatch(ServersHere::isHere))) {
       return false;
     }
-    return RetryPolicy.whileDown(config.get(MountKeys.WAIT))
-        .call(
-            () -> {
-              Enrolment.ensure(machine, servers, () -> token(inBackground));
-              return text != null;
-            });
+    boolean isNew =
+        RetryPolicy.whileDown(config.get(MountKeys.WAIT))
+            .call(
+                () -> {
+                  Enrolment.ensure(machine, servers, () -> token(inBackground));
+                  return text != null;
+                });
+    if (!isNew) {
+      compareUnused(machine, config);
+    }
+    return isNew;
+  }
+
+  /**
+   * A token that would give other rights than the machine's key has must not be ignored silently.
+   * Only a scoped one waits for servers.
+   *
+   * @throws FsException as {@link Enrolment#compare}
+   */
+  void compareUnused(@Nullable Machine machine, Config config) throws InterruptedException {
+    Token token = machine == null ? null : unused();
+    if (machine == null || token == null) {
+      return;
+    }
+    List<HostPort> servers = config.get(MountKeys.SERVERS);
+    try {
+      RetryPolicy.whileDown(config.get(MountKeys.WAIT))
+          .call(
+              () -> Optional.ofNullable(Enrolment.compare(machine, servers, token)),
+              (_, _) -> token.isScoped())
+          .ifPresent(TokenSource::warn);
+    } catch (FsException e) {
+      if (token.isScoped() || e.errno() != Errno.EHOSTDOWN) {
+        throw e;
+      }
+      warn("the token was not compared with this machine's key: " + e.detail());
+    }
+  }
+
+  /**
+   * The token that was given to a machine that needs none. Its file may have been deleted since.
+   */
+  private @Nullable Token unused() {
+    if (file == null || !Files.exists(file)) {
+      return null;
+    }
+    try {
+      return TokenInput.read(file);
+    } catch (FsException e) {
+      if (Files.isRegularFile(file)) { // a pipe is empty when the daemon reads it a second time
+        warn(e.detail() + "; mounting with this machine's key");
+      }
+      return null;
+    }
+  }
+
+  private static void warn(String line) {
+    System.err.println("distfs-mount: warning: " + line);
   }
 
   /** Read once: standard input has it once only. */

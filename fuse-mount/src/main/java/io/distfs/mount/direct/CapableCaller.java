@@ -55,7 +55,10 @@ final class CapableCaller {
     try {
       return change.apply(caller);
     } catch (FsException e) {
-      if (e.errno() != Errno.EPERM || caller.isRoot() || !has(exchange.pid(), needed, inodes)) {
+      if (e.errno() != Errno.EPERM
+          || caller.isRoot()
+          || exchange.hasMapping()
+          || !has(exchange.pid(), needed, inodes)) {
         throw e;
       }
       return change.apply(Credentials.ROOT);

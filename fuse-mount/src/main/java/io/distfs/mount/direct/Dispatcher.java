@@ -17,6 +17,7 @@ import io.distfs.mount.adapter.KilledCallers;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.key.UserMapping;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +40,8 @@ final class Dispatcher implements Workers.Dispatch {
   private final LockWaits waits;
   private final KilledCallers killed;
   private final UserFilter users;
+  private final UserMapping mapping;
+  private final MappedAccess mapped;
   private final DirectoryNodes directoryNodes;
 
   /**
@@ -78,7 +81,9 @@ final class Dispatcher implements Workers.Dispatch {
             vfs, replies, new SetIdCallers(vfs, parts.negotiation()), parts.directories());
     this.files = new FileOperations(vfs, replies, parts, nameless);
     this.directories = new DirectoryOperations(vfs, replies, parts.lookups(), handles);
-    this.xattrs = new XattrOperations(vfs, parts.negotiation());
+    this.xattrs = new XattrOperations(vfs, parts.negotiation(), settings.mapping());
+    this.mapping = settings.mapping();
+    this.mapped = new MappedAccess(vfs, settings.mapping(), parts.negotiation());
     this.ioctls = new IoctlOperations(vfs, parts.kernel());
     this.waits = parts.waits();
     this.locks = new LockOperations(vfs, open, waits, names);
@@ -97,6 +102,10 @@ final class Dispatcher implements Workers.Dispatch {
       }
       if (ResentRequests.isResent(exchange.unique())) {
         admitResent(exchange);
+      }
+      if (mapping.isMapping()) {
+        exchange.mapCallers(mapping);
+        mapped.check(exchange);
       }
       dispatch(exchange);
     } catch (FsException e) {
@@ -180,7 +189,15 @@ final class Dispatcher implements Workers.Dispatch {
       case Opcodes.SETLK -> locks.set(exchange, false);
       case Opcodes.SETLKW -> locks.set(exchange, true);
       case Opcodes.INTERRUPT -> interrupt(exchange);
-      default -> exchange.error(Errno.ENOSYS); // access, bmap, poll: the kernel does without
+      // Without a mapping, the kernel stops asking and does without, as for bmap and poll.
+      case Opcodes.ACCESS -> {
+        if (mapping.isMapping()) {
+          boolean _ = exchange.ok();
+        } else {
+          exchange.error(Errno.ENOSYS);
+        }
+      }
+      default -> exchange.error(Errno.ENOSYS);
     }
   }
 

@@ -15,6 +15,7 @@ import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.key.UserMapping;
 import io.distfs.shared.libc.LibC;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -84,6 +85,7 @@ final class Exchange implements AutoCloseable {
   private final MemorySegment vector;
 
   private boolean answered;
+  private UserMapping mapping = UserMapping.none();
 
   /** Memory lives as long as the arena. */
   Exchange(Device device, NodeIds nodes, Arena arena) {
@@ -232,15 +234,35 @@ final class Exchange implements AutoCloseable {
    * permissions itself then, and the servers have nothing to refuse him any more.
    */
   Credentials caller() {
+    return mapping.apply(unmappedCaller());
+  }
+
+  private Credentials unmappedCaller() {
     return namesCaller() ? new Credentials(uid(), request.intAt(GID), List.of()) : Credentials.ROOT;
+  }
+
+  /** From now on, {@link #caller} and {@link #callerWithGroups} give who the caller acts as. */
+  void mapCallers(UserMapping users) {
+    mapping = users;
+  }
+
+  /** Whether capabilities count for nothing, because the mount's key cannot act as root. */
+  boolean hasMapping() {
+    return mapping.isMapping();
+  }
+
+  /** Whether the caller acts with other IDs than those that the kernel has judged it by. */
+  boolean isRemapped() {
+    return mapping instanceof UserMapping.User
+        || (hasMapping() && !mapping.produces(unmappedCaller()));
   }
 
   /** User, group and, unless it is the superuser, supplementary groups. */
   Credentials callerWithGroups() {
     Credentials caller = caller();
-    return caller.isRoot()
+    return caller.isRoot() || mapping instanceof UserMapping.User
         ? caller
-        : new Credentials(caller.uid(), caller.gid(), CallerGroups.of(pid()));
+        : mapping.apply(new Credentials(caller.uid(), caller.gid(), CallerGroups.of(pid())));
   }
 
   /** Asks for {@link #callerWithGroups} where it matters; to be used before the answer. */

@@ -1,6 +1,7 @@
 package io.distfs.mount.direct;
 
 import io.distfs.mount.adapter.FuseSettings;
+import io.distfs.shared.key.UserMapping;
 import io.distfs.shared.mount.RequestTimeouts;
 import java.util.EnumSet;
 import java.util.List;
@@ -73,6 +74,7 @@ enum Feature {
    * What a mount does without, though the kernel offers it and others want it. Locks are the
    * kernel's own where nobody shares the files. Idmapped mounts are for the users of a container:
    * they need {@code allow_other}, and default_permissions, as the kernel does not say who asks.
+   * For the same reason they rule out a user mapping.
    */
   static Set<Feature> ruledOutBy(FuseSettings settings) {
     Set<Feature> out = EnumSet.noneOf(Feature.class);
@@ -84,8 +86,13 @@ enum Feature {
       out.add(HAS_RESEND);
     }
     List<String> options = settings.options();
-    if (!options.contains("default_permissions") || !options.contains("allow_other")) {
+    if (!options.contains("default_permissions")
+        || !options.contains("allow_other")
+        || settings.mapping().isMapping()) {
       out.add(ALLOW_IDMAP);
+    }
+    if (settings.mapping() instanceof UserMapping.User) {
+      out.add(POSIX_ACL); // it implies default_permissions
     }
     return out;
   }

@@ -228,7 +228,10 @@ final class FileOperations {
   }
 
   private void beforeWrite(Exchange exchange, OpenFile file) {
-    if ((exchange.intAt(WRITE_FLAGS) & WRITE_KILL_SUIDGID) != 0) {
+    int flags = exchange.intAt(WRITE_FLAGS);
+    // The kernel lets root keep set-ID bits, and knows nothing of a mapping.
+    if ((flags & WRITE_KILL_SUIDGID) != 0
+        || (exchange.isRemapped() && (flags & WRITE_CACHE) == 0)) {
       dropPrivileges(exchange, file.inode());
     } else if (kernel.bypassesCache(file)) {
       vfs.dropCapability(file.inode()); // the kernel does so only before writes to its pages

@@ -194,6 +194,9 @@ public final class KernelStructs {
   public static final StructLayout RELEASE_IN =
       struct("fuse_release_in", u64("fh"), u32("flags"), u32("release_flags"), u64("lock_owner"));
 
+  public static final StructLayout ACCESS_IN =
+      struct("fuse_access_in", u32("mask"), u32("padding"));
+
   public static final StructLayout FLUSH_IN =
       struct("fuse_flush_in", u64("fh"), u32("unused"), u32("padding"), u64("lock_owner"));
 

@@ -243,6 +243,9 @@ final class NodeOperations {
       return exchange.caller();
     }
     Credentials caller = exchange.callerWithGroups();
+    if (exchange.isRemapped()) {
+      return caller;
+    }
     boolean isUnseen = exchange.pid() == 0; // in another pid namespace
     if (isUnseen && given != null) {
       return new Credentials(caller.uid(), caller.gid(), List.of(given));

@@ -33,6 +33,7 @@ final class Opcodes {
   static final int GETLK = 31;
   static final int SETLK = 32;
   static final int SETLKW = 33;
+  static final int ACCESS = 34;
   static final int CREATE = 35;
   static final int INTERRUPT = 36;
   static final int DESTROY = 38;

@@ -14,6 +14,7 @@ import io.distfs.shared.fs.AccessListNames;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.key.UserMapping;
 import io.distfs.shared.wire.ServiceAttribute;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -48,11 +49,16 @@ final class XattrOperations {
   private final long setBytes;
   private final boolean judgesSetgid;
 
-  XattrOperations(Vfs vfs, Negotiation negotiation) {
+  XattrOperations(Vfs vfs, Negotiation negotiation, UserMapping mapping) {
     this.vfs = vfs;
-    this.enforcesAcls = negotiation.has(Feature.POSIX_ACL);
+    this.enforcesAcls = negotiation.has(Feature.POSIX_ACL) || mapping instanceof UserMapping.User;
     this.judgesSetgid = negotiation.has(Feature.SETXATTR_EXT);
-    this.setBytes = negotiation.has(Feature.SETXATTR_EXT) ? SETXATTR_IN.byteSize() : PLAIN_BYTES;
+    this.setBytes = setBytes(negotiation);
+  }
+
+  /** How many bytes of a SETXATTR stand before the name. */
+  static long setBytes(Negotiation negotiation) {
+    return negotiation.has(Feature.SETXATTR_EXT) ? SETXATTR_IN.byteSize() : PLAIN_BYTES;
   }
 
   /** The name, a NUL, the value. */
@@ -86,6 +92,7 @@ final class XattrOperations {
     Credentials caller = exchange.callerWithGroups();
     if (!judgesSetgid
         || caller.isRoot()
+        || exchange.isRemapped()
         || !name.equals(AccessListNames.ACCESS)
         || killsSetgid(exchange)) {
       return caller;

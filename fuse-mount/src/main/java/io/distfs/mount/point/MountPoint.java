@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -74,8 +75,12 @@ public final class MountPoint {
     return path;
   }
 
-  /** Whether a mount of ours from that source is there, whole, for writing, and works. */
-  public static boolean isServedFrom(Path point, String source) {
+  /**
+   * Whether a mount of ours from that source is there, whole, for writing, and works.
+   *
+   * @param isTop whether another directory than the filesystem's root is all that the key reaches
+   */
+  public static boolean isServedFrom(Path point, String source, Predicate<InodeId> isTop) {
     try {
       return MountTable.read()
               .on(point)
@@ -83,7 +88,9 @@ public final class MountPoint {
               .filter(mounted -> mounted.options().startsWith("rw"))
               .isPresent()
           && DeadMount.answers(point)
-          && CachedStat.inodeNumber(point).orElse(InodeId.ROOT.value()) == InodeId.ROOT.value();
+          && Predicate.<InodeId>isEqual(InodeId.ROOT)
+              .or(isTop)
+              .test(new InodeId(CachedStat.inodeNumber(point).orElse(InodeId.ROOT.value())));
     } catch (IOException e) {
       throw new FsException(Errno.EIO, "the mount table cannot be read: " + reason(e), e);
     }

@@ -2,12 +2,15 @@ package io.distfs.mount.state;
 
 import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.key.Scope;
+import io.distfs.shared.wire.ScopeCodec;
 import io.distfs.shared.wire.WireReader;
 import io.distfs.shared.wire.WireWriter;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What stays the same for all daemons of one mount. Immutable.
@@ -16,6 +19,7 @@ import java.util.TreeMap;
  * @param namespace the PID namespace in which the kernel names callers
  * @param hasReadOnlyKey whether the key made it read-only, rather than an option
  * @param fixed what a successor must have in common with the first daemon, by name
+ * @param scope of the key, if it has one. Earlier versions leave zeros in its place
  */
 public record MountIdentity(
     Path point,
@@ -25,7 +29,8 @@ public record MountIdentity(
     InodeId root,
     Protocol protocol,
     boolean hasReadOnlyKey,
-    Map<String, String> fixed) {
+    Map<String, String> fixed,
+    @Nullable Scope scope) {
   /** The outcome of FUSE_INIT, which the kernel sends only once. */
   public record Protocol(int minor, long flags, int requestBytes) {}
 
@@ -50,6 +55,10 @@ public record MountIdentity(
               out.text("name", name);
               out.text(name, value);
             });
+    out.flag(scope != null);
+    if (scope != null) {
+      ScopeCodec.write(out, scope);
+    }
   }
 
   static MountIdentity read(WireReader in) {
@@ -61,7 +70,8 @@ public record MountIdentity(
         new InodeId(in.i64()),
         new Protocol(in.i32(), in.i64(), in.i32()),
         in.flag("read-only key"),
-        readFixed(in));
+        readFixed(in),
+        in.flag("scoped key") ? ScopeCodec.read(in) : null);
   }
 
   private static Map<String, String> readFixed(WireReader in) {

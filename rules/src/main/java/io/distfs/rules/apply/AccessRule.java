@@ -2,13 +2,16 @@ package io.distfs.rules.apply;
 
 import io.distfs.rules.query.AccessReader;
 import io.distfs.rules.row.AccessCounts;
+import io.distfs.rules.row.Inode;
 import io.distfs.rules.row.KeyCodec;
 import io.distfs.rules.row.Keys;
 import io.distfs.rules.row.Level;
 import io.distfs.rules.row.Limits;
+import io.distfs.rules.row.LinkIndex;
 import io.distfs.rules.row.Members;
 import io.distfs.rules.row.MetaTransaction;
 import io.distfs.rules.row.Refusal;
+import io.distfs.rules.row.ScopeState;
 import io.distfs.rules.row.Table;
 import io.distfs.rules.row.TokenRow;
 import io.distfs.shared.cluster.ClusterMap;
@@ -18,6 +21,7 @@ import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.key.KeyHolder;
 import io.distfs.shared.key.KeyId;
+import io.distfs.shared.key.Scope;
 import io.distfs.shared.key.Token;
 import io.distfs.shared.message.AccessChange;
 import io.distfs.shared.message.IssuedToken;
@@ -35,7 +39,8 @@ final class AccessRule {
 
   static Result change(Transition transition, AccessChange change) {
     return switch (change) {
-      case AccessChange.MakeToken wish -> makeToken(transition, wish);
+      case AccessChange.MakeToken wish -> makeToken(transition, wish, null);
+      case AccessChange.MakeScopedToken wish -> makeScopedToken(transition, wish);
       case AccessChange.RevokeToken wish -> revokeToken(transition, wish);
       case AccessChange.Enroll wish -> enroll(transition, wish);
       case AccessChange.AddServer wish -> addServer(transition, wish);
@@ -48,7 +53,20 @@ final class AccessRule {
     };
   }
 
-  private static Result makeToken(Transition transition, AccessChange.MakeToken wish) {
+  private static Result makeScopedToken(Transition transition, AccessChange.MakeScopedToken wish) {
+    Refusal.when(wish.token().role().shown() != Token.Role.MOUNT, Errno.EINVAL);
+    Inode root = transition.directory(wish.scope().root());
+    Refusal.when(root.nlink == 0, Errno.ESTALE);
+    Refusal.when(transition.trashGuard().holds(root), Errno.EPERM);
+    Refusal.when(!LinkIndex.isComplete(transition.transaction()), Errno.EBUSY);
+    if (ScopeState.read(transition.transaction()) == null) {
+      new ScopeState(0, wish.ticketSecret()).write(transition.transaction());
+    }
+    return makeToken(transition, wish.token(), wish.scope());
+  }
+
+  private static Result makeToken(
+      Transition transition, AccessChange.MakeToken wish, @Nullable Scope scope) {
     boolean valid = wish.seconds() >= 1 && wish.seconds() <= SECONDS_MAX && wish.uses() >= 1;
     Refusal.when(!valid, Errno.EINVAL);
     if (AccessCounts.read(transition.transaction()).tokens() >= Limits.TOKENS_MAX) {
@@ -62,7 +80,7 @@ final class AccessRule {
             wish.role(),
             transition.now().plusSeconds(wish.seconds()),
             wish.uses());
-    store(transition, new TokenRow(token, wish.secretSha256()));
+    store(transition, new TokenRow(token, wish.secretSha256(), scope));
     return new Result.Granted(token.number(), 1);
   }
 
@@ -93,14 +111,13 @@ final class AccessRule {
   private static Result enroll(Transition transition, AccessChange.Enroll wish) {
     if (new AccessReader(transition.transaction()).key(wish.key()) == null) {
       use(transition, wish.token(), wish.secretSha256(), Token.Role.MOUNT);
-      boolean readOnly =
-          token(transition, wish.token()).token().role() == Token.Role.READ_ONLY_MOUNT;
+      int number = nextNumber(transition);
       return add(
           transition,
           new KnownKey(
-              nextNumber(transition),
+              number,
               wish.key(),
-              new KeyHolder.Mount(readOnly),
+              token(transition, wish.token()).holder(number),
               null,
               wish.machine(),
               transition.now()));
@@ -114,7 +131,7 @@ final class AccessRule {
     Errno refusal = token.refusal(secretSha256, transition.now());
     Refusal.when(refusal != Errno.OK, refusal);
     Refusal.when(token.token().role().shown() != role, Errno.EOPNOTSUPP);
-    store(transition, new TokenRow(token.token().used(), token.secretSha256()));
+    store(transition, new TokenRow(token.token().used(), token.secretSha256(), token.scope()));
   }
 
   private static Result addMount(

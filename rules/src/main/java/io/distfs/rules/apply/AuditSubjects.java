@@ -3,11 +3,13 @@ package io.distfs.rules.apply;
 import io.distfs.rules.query.AccessReader;
 import io.distfs.rules.row.AuditSubject;
 import io.distfs.rules.row.AuditSubject.Kind;
+import io.distfs.rules.row.ScopeField;
 import io.distfs.rules.row.StoreTable;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.key.KeyId;
+import io.distfs.shared.key.Scope;
 import io.distfs.shared.message.AccessChange;
 import io.distfs.shared.message.HealingChange;
 import io.distfs.shared.message.KnownKey;
@@ -92,7 +94,8 @@ final class AuditSubjects {
           Mutation.SaveWalk _,
           Mutation.SeatServer _ ->
           null;
-      case Mutation.Denied denied -> of(transition, denied.refused());
+      case Mutation.Denied denied ->
+          denied.refused() == null ? null : of(transition, denied.refused());
       case Mutation.TakeSnapshot take ->
           ofSnapshot(transition, Kind.SNAPSHOT_CREATE, take.directory(), take.name());
       case Mutation.DeleteSnapshot delete ->
@@ -149,6 +152,7 @@ final class AuditSubjects {
     return switch (change) {
       case AccessChange.MakeToken make ->
           AuditSubject.of(Kind.TOKEN_CREATE, make.role().number(), make.seconds(), make.uses());
+      case AccessChange.MakeScopedToken make -> ofScopedToken(make.token(), make.scope());
       case AccessChange.RevokeToken revoke -> AuditSubject.of(Kind.TOKEN_REVOKE, revoke.number());
       case AccessChange.Enroll add -> ofMountKey(transition, add.key(), add.machine(), add.token());
       case AccessChange.AddMount add -> ofMountKey(transition, add.key(), add.machine(), 0);
@@ -164,6 +168,13 @@ final class AuditSubjects {
             : AuditSubject.named(Kind.KEY_REMOVE, key.machine(), key.number());
       }
     };
+  }
+
+  private static AuditSubject ofScopedToken(AccessChange.MakeToken token, Scope scope) {
+    List<Long> numbers =
+        List.of((long) token.role().number(), token.seconds(), (long) token.uses());
+    return new AuditSubject(
+        Kind.TOKEN_CREATE, scope.root().value(), ScopeField.encode(scope), numbers);
   }
 
   private static @Nullable AuditSubject ofMountKey(

@@ -18,6 +18,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.key.Scope;
 
 /**
  * The block table's reference counts, and the queues of blocks to delete. A block whose last
@@ -38,6 +39,15 @@ final class Blocks {
         transition
             .transaction()
             .put(Table.DEDUP, DedupTable.queueKey(block.block()), NumberCodec.presence());
+        Scope scope = transition.scope().scope();
+        if (scope != null) {
+          transition
+              .transaction()
+              .put(
+                  Table.DEDUP,
+                  DedupTable.treeKey(block.block()),
+                  NumberCodec.encode(scope.root().value()));
+        }
       }
       SavingsRow.add(
           transition.transaction(), block.logicalLength() - block.length(), 0, queued ? 1 : 0);
@@ -114,10 +124,14 @@ final class Blocks {
     transition.counters().blocks--;
     transition.freed(block.length());
     if (!block.encoding().isPlain()) {
-      boolean queued = block.encoding().dedup() && new DedupTable(transaction).isQueued(block);
+      DedupTable table = new DedupTable(transaction);
+      boolean queued = block.encoding().dedup() && table.isQueued(block);
       if (block.encoding().dedup()) {
         transaction.delete(
-            Table.DEDUP, queued ? DedupTable.queueKey(block.block()) : DedupTable.indexKey(block));
+            Table.DEDUP, queued ? DedupTable.queueKey(block.block()) : table.indexKey(block));
+        if (table.treeOf(block.block()) != 0) {
+          transaction.delete(Table.DEDUP, DedupTable.treeKey(block.block()));
+        }
       }
       SavingsRow.add(transaction, block.length() - block.logicalLength(), 0, queued ? -1 : 0);
     }

@@ -28,7 +28,7 @@ final class MergeRule {
       }
       if (merge.isUnique()) {
         transaction.delete(Table.DEDUP, DedupTable.queueKey(merge.block()));
-        transaction.put(Table.DEDUP, DedupTable.indexKey(block.info()), NumberCodec.presence());
+        transaction.put(Table.DEDUP, table.indexKey(block.info()), NumberCodec.presence());
         SavingsRow.add(transaction, 0, 0, -1);
       } else if (isSafe(transition, table, block.info(), merge)) {
         Blocks.replaceByAlias(transition, block, merge.original());
@@ -43,6 +43,7 @@ final class MergeRule {
     return original != null
         && original.version() == merge.version()
         && original.info().resembles(block)
+        && table.treeOf(merge.original()) == table.treeOf(block.block())
         && table.isIndexed(original.info())
         && table.areEnough(original.row(), merge.verified(), transition.cluster());
   }

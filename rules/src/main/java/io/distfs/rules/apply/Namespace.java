@@ -2,6 +2,7 @@ package io.distfs.rules.apply;
 
 import io.distfs.rules.query.NamespaceReader;
 import io.distfs.rules.query.QuotaIndex;
+import io.distfs.rules.query.ReachCache;
 import io.distfs.rules.row.Applied;
 import io.distfs.rules.row.AuditRow;
 import io.distfs.rules.row.Containment;
@@ -42,6 +43,7 @@ public final class Namespace {
   private final MetaStore store;
   private final HotRecords hot;
   private final QuotaIndex quotaIndex = new QuotaIndex();
+  private final ReachCache reach = new ReachCache();
   private QuotaRecalls quotaRecalls = QuotaRecalls.NONE;
   private Containment containment;
   private volatile ClusterMap cluster;
@@ -125,7 +127,7 @@ public final class Namespace {
     List<Outcome> outcomes = new ArrayList<>(commands.size());
     BitSet repeated = new BitSet();
     for (Command command : commands) {
-      outcomes.add(Pipeline.run(transition, command));
+      outcomes.add(Pipeline.run(transition, command, reach));
       repeated.set(outcomes.size() - 1, transition.isRepetition());
       transition.settleUsage();
     }

@@ -1,5 +1,6 @@
 package io.distfs.rules.apply;
 
+import io.distfs.rules.query.ReachCache;
 import io.distfs.rules.row.AuditSubject;
 import io.distfs.rules.row.Level;
 import io.distfs.rules.row.Refusal;
@@ -27,8 +28,9 @@ final class Pipeline {
 
   private Pipeline() {}
 
-  static Outcome run(Transition transition, Command command) {
+  static Outcome run(Transition transition, Command command, ReachCache reach) {
     transition.begin();
+    transition.setScope(ScopeGuard.NONE);
     if (command.mutation() instanceof Mutation.OpenSession) {
       transition.setSession(null);
       return outcome(transition, command);
@@ -41,6 +43,7 @@ final class Pipeline {
     if (state == null) {
       return gone(command);
     }
+    transition.setScope(ScopeGuard.of(transition, command.session(), reach));
     if (command.mutation() instanceof Mutation.ResumeSession resume
         && transition.level() >= Level.RESILIENCE
         && command.sequence() > state.lastApplied()) {

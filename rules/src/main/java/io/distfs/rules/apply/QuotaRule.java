@@ -67,6 +67,11 @@ final class QuotaRule {
     }
   }
 
+  /** Has the write leases on these recalled, as under a tight quota. */
+  void recall(List<InodeId> inodes) {
+    tight.addAll(inodes);
+  }
+
   QuotaRecalls recalls() {
     return new QuotaRecalls(limitsChanged, List.copyOf(tight));
   }

@@ -26,7 +26,7 @@ final class Rules {
         };
     Refusal.when(!isPermitted, Errno.EINVAL);
     Refusal.when(kind.level() > transition.level(), Errno.EOPNOTSUPP);
-    return switch (mutation) {
+    return switch (transition.scope().confine(mutation)) {
       case Mutation.MakeNode wish -> MakeNodeRule.make(transition, wish);
       case Mutation.Unlink wish -> RemoveRule.unlink(transition, wish);
       case Mutation.RemoveDirectory wish -> RemoveRule.removeDirectory(transition, wish);

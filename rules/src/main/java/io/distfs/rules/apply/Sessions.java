@@ -1,7 +1,9 @@
 package io.distfs.rules.apply;
 
+import io.distfs.rules.query.AccessReader;
 import io.distfs.rules.row.CorruptStateException;
 import io.distfs.rules.row.Counters;
+import io.distfs.rules.row.KeySessions;
 import io.distfs.rules.row.Keys;
 import io.distfs.rules.row.Level;
 import io.distfs.rules.row.Limits;
@@ -18,6 +20,8 @@ import io.distfs.rules.row.Written;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.key.KeyId;
+import io.distfs.shared.key.ScopedKey;
+import io.distfs.shared.message.KnownKey;
 import io.distfs.shared.message.MemberChange;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
@@ -43,12 +47,21 @@ final class Sessions {
     SessionId session = new SessionId(counters.nextSession++);
     counters.sessions++;
     transaction.put(Table.META, nonceKey, NumberCodec.encode(session.value()));
+    ScopedKey scoped = key == null ? null : scopeOf(transition, key);
+    if (scoped != null) {
+      transaction.put(Table.SESSION, KeySessions.key(scoped, session), NumberCodec.presence());
+    }
     SessionIdentity identity =
-        new SessionIdentity(session, wish.nonce(), transition.now(), wish.client(), key);
+        new SessionIdentity(session, wish.nonce(), transition.now(), wish.client(), key, scoped);
     byte[] identityKey = Keys.session(Keys.SESSION_IDENTITY_TAG, session);
     transaction.put(Table.SESSION, identityKey, identity.encode());
     store(transition, new SessionState(session, 0, 1, 0, counters.orphanSequence, null));
     return new Result.SessionOpened(session);
+  }
+
+  private static @Nullable ScopedKey scopeOf(Transition transition, KeyId key) {
+    KnownKey known = new AccessReader(transition.transaction()).key(key);
+    return known == null || known.holder() == null ? null : known.holder().scoped();
   }
 
   /** Ends a session, its own wish or the leader's; one that is gone already is no error. */
@@ -74,6 +87,9 @@ final class Sessions {
     SessionIdentity who = SessionIdentity.decode(session, identity);
     transaction.delete(Table.META, Keys.nonce(who.nonce()));
     transaction.delete(Table.SESSION, identityKey);
+    if (who.scoped() != null) {
+      transaction.delete(Table.SESSION, KeySessions.key(who.scoped(), session));
+    }
     transaction.delete(Table.SESSION, Keys.session(Keys.SESSION_GRANTS_TAG, session));
     transaction.delete(Table.SESSION, Keys.session(Keys.SESSION_STATE_TAG, session));
     if (transition.level() >= Level.LEASES) {

@@ -40,7 +40,9 @@ final class SnapshotRule {
           Errno.ENOTEMPTY);
     }
     SnapshotCounters counters = SnapshotCounters.read(transaction);
-    Refusal.when(counters.stored() >= SnapshotInfo.COUNT_MAX, Errno.EMLINK);
+    int countMax =
+        transition.scope().scope() == null ? SnapshotInfo.COUNT_MAX : SnapshotInfo.SCOPED_COUNT_MAX;
+    Refusal.when(counters.stored() >= countMax, Errno.EMLINK);
     Refusal.when(transition.counters().nextInode > SnapshotIds.INODE_MAX, Errno.ERANGE);
     Refusal.when(!LinkIndex.isComplete(transaction), Errno.EBUSY);
     long number = counters.newest() + 1;

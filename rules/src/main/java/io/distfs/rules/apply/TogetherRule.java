@@ -31,6 +31,7 @@ final class TogetherRule {
         wish.parts().isEmpty() || (!wish.flush() && wish.parts().size() > 1), Errno.EINVAL);
     SessionId by = command.session();
     List<Outcome> outcomes = new ArrayList<>(wish.parts().size());
+    wish.over().forEach(sequence -> transition.scope().beforeRelease(by, sequence));
     if (transition.usageCount() != null) { // first: released leases exempt no part from a quota
       wish.over().forEach(sequence -> Written.forget(transition.transaction(), by, sequence));
     }

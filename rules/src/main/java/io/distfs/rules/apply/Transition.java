@@ -15,6 +15,7 @@ import io.distfs.rules.row.Limits;
 import io.distfs.rules.row.MetaTransaction;
 import io.distfs.rules.row.Records;
 import io.distfs.rules.row.Refusal;
+import io.distfs.rules.row.ScopeState;
 import io.distfs.rules.row.SessionState;
 import io.distfs.rules.row.Table;
 import io.distfs.rules.row.UsageCount;
@@ -67,6 +68,7 @@ public final class Transition {
   private @Nullable Set<InodeId> written;
   private @Nullable TrashGuard trashGuard;
   private @Nullable PrimaryLinks primaries;
+  private ScopeGuard scope = ScopeGuard.NONE;
 
   public Transition(
       MetaTransaction transaction,
@@ -104,6 +106,15 @@ public final class Transition {
       trashGuard = new TrashGuard(this);
     }
     return trashGuard;
+  }
+
+  /** That of the command at work. */
+  ScopeGuard scope() {
+    return scope;
+  }
+
+  void setScope(ScopeGuard guard) {
+    scope = guard;
   }
 
   /** Those of the command at work. */
@@ -178,6 +189,7 @@ public final class Transition {
   void countAsWritten(InodeId inode) {
     if (written != null) {
       written.add(inode);
+      scope.written(inode);
     }
   }
 
@@ -302,9 +314,11 @@ public final class Transition {
   void commit(BooleanSupplier isExempt) {
     // The leader grants write leases only on what is noted as written. A flush has them already.
     Set<InodeId> withheld = account(isExempt);
+    List<InodeId> unleasable = scope.unleasable(dirty);
+    quotas.recall(unleasable);
     cutsBefore += cuts;
     for (Inode inode : dirty) {
-      if (promised || !withheld.contains(inode.id)) {
+      if (promised || !(withheld.contains(inode.id) || unleasable.contains(inode.id))) {
         countAsWritten(inode.id);
       }
       noteMove(inode);
@@ -324,6 +338,9 @@ public final class Transition {
         inode.nlink > 0 && inode.formerParent >= 0 && inode.formerParent != inode.parent;
     if (hasMoved && level >= Level.SCALE && (inode.isDirectory() || inode.allocatedBytes > 0)) {
       events.add(new DataEvent.Moved(inode.id, inode.formerParent));
+      if (inode.isDirectory()) {
+        ScopeState.countMove(transaction);
+      }
     }
   }
 

@@ -2,6 +2,7 @@ package io.distfs.rules.audit;
 
 import io.distfs.rules.row.AuditRow;
 import io.distfs.rules.row.AuditSubject;
+import io.distfs.rules.row.ScopeField;
 import io.distfs.shared.config.TimeSpan;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.inspect.Printable;
@@ -76,7 +77,8 @@ final class AuditText {
       case TOKEN_CREATE ->
           "%s for a %s, valid for %s"
                   .formatted(numbered("token", granted), role(first), span(second))
-              + (numbers.get(2) == IssuedToken.ANY_NUMBER ? "" : ", uses: " + numbers.get(2));
+              + (numbers.get(2) == IssuedToken.ANY_NUMBER ? "" : ", uses: " + numbers.get(2))
+              + scope(subject.name());
       case TOKEN_REVOKE -> "token " + first;
       case MOUNT_KEY_ADD -> numbered("key", granted) + " for a mount on " + name + byToken(first);
       case SERVER_KEY_ADD -> numbered("key", granted) + " for server " + first + " on " + name;
@@ -143,6 +145,14 @@ final class AuditText {
   /** A refused command has no number. */
   private static String numbered(String noun, long granted) {
     return granted == 0 ? "a " + noun : noun + " " + granted;
+  }
+
+  private static String scope(ByteString stored) {
+    if (stored.length() == 0) {
+      return "";
+    }
+    List<String> words = ScopeField.decode(stored).words();
+    return words.isEmpty() ? ", scoped" : ", scoped: " + String.join(", ", words);
   }
 
   private static String byToken(long token) {

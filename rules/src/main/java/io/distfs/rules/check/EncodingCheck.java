@@ -21,6 +21,7 @@ final class EncodingCheck {
   private long dedupBytes;
   private long flagged;
   private long queued;
+  private long withTree;
 
   EncodingCheck(Inspection inspection) {
     this.inspection = inspection;
@@ -37,6 +38,7 @@ final class EncodingCheck {
     compressionBytes += block.logicalLength() - block.length();
     if (block.encoding().dedup()) {
       flagged++;
+      withTree += table.treeOf(block.block()) == 0 ? 0 : 1;
       boolean isQueued = table.isQueued(block);
       queued += isQueued ? 1 : 0;
       if (inspection.relations().dedupKeys.isSuspect(block.block().value())
@@ -59,11 +61,17 @@ final class EncodingCheck {
     Answer.Savings kept = SavingsRow.read(inspection.records().reader());
     inspection.compare(
         "number of deduplication keys",
-        inspection.each(Table.DEDUP, (_, value) -> NumberCodec.checkPresence(value)),
-        flagged);
+        inspection.each(Table.DEDUP, EncodingCheck::dedupRow),
+        flagged + withTree);
     inspection.compare("bytes saved by compression", kept.compressionBytes(), compressionBytes);
     inspection.compare("bytes saved by deduplication", kept.dedupBytes(), dedupBytes);
     inspection.compare("blocks queued for deduplication", kept.dedupPendingBlocks(), queued);
+  }
+
+  private static void dedupRow(byte[] key, byte[] value) {
+    if (!DedupTable.isTreeKey(key)) {
+      NumberCodec.checkPresence(value);
+    }
   }
 
   private void alias(byte[] key, byte[] value, LongUnaryOperator counter) {

@@ -261,13 +261,15 @@ final class Relations {
       extentEnds.add(id, info.logicalLength(), -block.references());
     }
     if (info.encoding().dedup()) {
-      byte[] key =
-          dedup.isQueued(info) ? DedupTable.queueKey(info.block()) : DedupTable.indexKey(info);
+      byte[] key = dedup.isQueued(info) ? DedupTable.queueKey(info.block()) : dedup.indexKey(info);
       dedupKeys.add(id, Balance.hash(0, key), 1);
     }
   }
 
   private void dedupKey(byte[] key) {
+    if (DedupTable.isTreeKey(key)) {
+      return;
+    }
     dedupKeys.add(
         Keys.numberAt(key, Math.max(0, key.length - Long.BYTES)), Balance.hash(0, key), -1);
   }

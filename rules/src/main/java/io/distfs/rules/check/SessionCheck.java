@@ -5,6 +5,7 @@ import io.distfs.rules.row.DelegationRow;
 import io.distfs.rules.row.FormerClustersCodec;
 import io.distfs.rules.row.Grants;
 import io.distfs.rules.row.Inode;
+import io.distfs.rules.row.KeySessions;
 import io.distfs.rules.row.Keys;
 import io.distfs.rules.row.LateDeliveryTable;
 import io.distfs.rules.row.LogEnds;
@@ -17,6 +18,7 @@ import io.distfs.rules.row.OrphanRecord;
 import io.distfs.rules.row.OutcomeCodec;
 import io.distfs.rules.row.Records;
 import io.distfs.rules.row.RepackGrant;
+import io.distfs.rules.row.ScopeState;
 import io.distfs.rules.row.ServerStates;
 import io.distfs.rules.row.SessionIdentity;
 import io.distfs.rules.row.SessionState;
@@ -29,6 +31,7 @@ import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
+import io.distfs.shared.key.ScopedKey;
 import io.distfs.shared.message.SessionMode;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -99,8 +102,20 @@ final class SessionCheck {
       case Keys.SESSION_MODE_TAG -> mode(session, NumberCodec.decode(value));
       case Keys.SESSION_LATE_TAG, Keys.SESSION_MISSED_TAG -> lateWriter(session, value);
       case Keys.SESSION_READER_TAG -> staleReader(session);
+      case Keys.SESSION_OF_KEY_TAG -> ofKey(key, value);
       case Keys.SESSION_REVOKED_TAG -> revoked(session, DelegationRow.decode(key, value));
       default -> throw new CorruptStateException("unknown kind of record " + key[0]);
+    }
+  }
+
+  private void ofKey(byte[] key, byte[] value) {
+    Keys.checkLength(key, 1 + 2 * Long.BYTES);
+    NumberCodec.checkPresence(value);
+    SessionId session = new SessionId(Keys.numberAt(key, 1 + Long.BYTES));
+    SessionIdentity identity = records.identity(session);
+    ScopedKey scoped = identity == null ? null : identity.scoped();
+    if (scoped == null || scoped.number() != Keys.numberAt(key, 1)) {
+      inspection.problem("session " + session + " is gone, or not of key " + Keys.numberAt(key, 1));
     }
   }
 
@@ -220,6 +235,13 @@ final class SessionCheck {
 
   private void identity(SessionIdentity identity) {
     identities++;
+    ScopedKey scoped = identity.scoped();
+    if (scoped != null
+        && records.reader().get(Table.SESSION, KeySessions.key(scoped, identity.session()))
+            == null) {
+      inspection.problem(
+          "session " + identity.session() + " is not listed for key " + scoped.number());
+    }
     byte[] named = records.reader().get(Table.META, Keys.nonce(identity.nonce()));
     if (named == null || NumberCodec.decode(named) != identity.session().value()) {
       inspection.problem("session " + identity.session() + "'s nonce does not lead to it");
@@ -345,6 +367,10 @@ final class SessionCheck {
       case Keys.META_WALK_TAG -> {
         Keys.checkLength(key, 2);
         WalkRecord _ = WalkRecord.decode(value);
+      }
+      case Keys.META_SCOPES_TAG -> {
+        Keys.checkLength(key, 1);
+        ScopeState _ = ScopeState.decode(value);
       }
       case Keys.META_NONCE_TAG -> nonce(key, value);
       case Keys.META_ACCESS_TAG, Keys.META_TOKEN_TAG, Keys.META_KEY_TAG -> {} // see AccessCheck

@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
-import java.util.OptionalInt;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -150,17 +150,28 @@ public record AccessList(List<Entry> entries) {
   }
 
   /** What the entry of a named user, or else those of the user's groups, allow before the mask. */
-  OptionalInt grantedTo(Credentials who, int owningGroup) {
+  List<Integer> grantedTo(Credentials who, int owningGroup) {
     for (Entry entry : entries) {
       if (entry.tag == USER && entry.id == who.uid()) {
-        return OptionalInt.of(entry.permissions);
+        return List.of(entry.permissions);
       }
     }
     return entries.stream()
         .filter(entry -> entry.tag == GROUP || entry.tag == GROUP_OWNER)
         .filter(entry -> who.inGroup(entry.tag == GROUP ? entry.id : owningGroup))
-        .mapToInt(Entry::permissions)
-        .reduce((one, other) -> one | other);
+        .map(Entry::permissions)
+        .toList();
+  }
+
+  /** A caller for each named entry, whom no other one matches. */
+  Stream<Credentials> namedCallers() {
+    return entries.stream()
+        .filter(Entry::isNamed)
+        .map(
+            entry ->
+                entry.tag == USER
+                    ? new Credentials(entry.id, UNDEFINED_ID, List.of())
+                    : new Credentials(UNDEFINED_ID, entry.id, List.of()));
   }
 
   /** Where in the permission bits the class lies that an entry speaks for, -1 if for none. */

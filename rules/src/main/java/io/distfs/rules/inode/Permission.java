@@ -3,7 +3,7 @@ package io.distfs.rules.inode;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Credentials;
-import java.util.OptionalInt;
+import java.util.List;
 
 /** What a mode or an access list allows, for the few calls that the kernel does not judge. */
 public enum Permission {
@@ -13,6 +13,7 @@ public enum Permission {
 
   private static final int OWNER_SHIFT = 6;
   private static final int GROUP_SHIFT = 3;
+  private static final int CLASS_BITS = 7;
 
   private final int bit;
 
@@ -26,18 +27,29 @@ public enum Permission {
    * @param acl the inode's access list as stored; empty if it has none
    */
   public boolean isGranted(Attributes inode, ByteString acl, Credentials who) {
+    return areGranted(bit, inode, acl, who);
+  }
+
+  /** As in access(2) and in each class of a mode. */
+  public int bit() {
+    return bit;
+  }
+
+  /** As {@link #isGranted} for several bits, which one entry of the list must grant together. */
+  public static boolean areGranted(int bits, Attributes inode, ByteString acl, Credentials who) {
     if (who.isRoot()) {
       return true;
     }
     if (who.uid() == inode.uid()) {
-      return ((inode.mode() >> OWNER_SHIFT) & bit) != 0;
+      return ((inode.mode() >> OWNER_SHIFT) & bits) == bits;
     }
-    AccessList list = AccessList.parse(acl);
-    OptionalInt named = list == null ? OptionalInt.empty() : list.grantedTo(who, inode.gid());
-    int group = inode.mode() >> GROUP_SHIFT; // with a list, its mask
-    if (named.isPresent()) {
-      return (named.getAsInt() & group & bit) != 0;
+    int group = (inode.mode() >> GROUP_SHIFT) & CLASS_BITS; // with a list, its mask
+    AccessList list =
+        group == 0 ? null : AccessList.parse(acl); // Linux ignores it under an empty mask
+    List<Integer> named = list == null ? List.of() : list.grantedTo(who, inode.gid());
+    if (!named.isEmpty()) {
+      return named.stream().anyMatch(granted -> (granted & group & bits) == bits);
     }
-    return ((who.inGroup(inode.gid()) ? group : inode.mode()) & bit) != 0;
+    return ((who.inGroup(inode.gid()) ? group : inode.mode()) & bits) == bits;
   }
 }

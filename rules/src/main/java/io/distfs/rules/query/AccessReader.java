@@ -7,9 +7,13 @@ import io.distfs.rules.row.MetaReader;
 import io.distfs.rules.row.Table;
 import io.distfs.rules.row.TokenRow;
 import io.distfs.shared.key.KeyId;
+import io.distfs.shared.key.Scope;
+import io.distfs.shared.key.ScopedKey;
 import io.distfs.shared.message.KnownKey;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +48,29 @@ public final class AccessReader {
   public List<TokenRow> tokens() {
     return all(
         Keys.META_TOKEN_TAG, (row, value) -> TokenRow.decode((int) Keys.numberAt(row, 1), value));
+  }
+
+  /** The scopes of those keys that have one, by their numbers. */
+  public NavigableMap<Integer, Scope> keyScopes() {
+    NavigableMap<Integer, Scope> scopes = new TreeMap<>();
+    for (KnownKey key : keys()) {
+      ScopedKey scoped = key.holder() == null ? null : key.holder().scoped();
+      if (scoped != null) {
+        scopes.put(key.number(), scoped.scope());
+      }
+    }
+    return scopes;
+  }
+
+  /** The same for the tokens. */
+  public NavigableMap<Integer, Scope> tokenScopes() {
+    NavigableMap<Integer, Scope> scopes = new TreeMap<>();
+    for (TokenRow row : tokens()) {
+      if (row.scope() != null) {
+        scopes.put(row.token().number(), row.scope());
+      }
+    }
+    return scopes;
   }
 
   private <T> List<T> all(int tag, BiFunction<byte[], byte[], T> decoded) {

@@ -4,6 +4,7 @@ import io.distfs.rules.row.Inode;
 import io.distfs.rules.row.Keys;
 import io.distfs.rules.row.MetaReader;
 import io.distfs.rules.row.Records;
+import io.distfs.rules.row.Refusal;
 import io.distfs.rules.row.StoredSettings;
 import io.distfs.rules.row.Table;
 import io.distfs.rules.row.TrashState;
@@ -126,12 +127,16 @@ public final class LimitReader {
 
   private QuotaStatus withPath(QuotaStatus status) {
     Inode directory = directoryOf(status);
-    return directory == null
-        ? status
-        : status.at(
-            PathReader.find(records, directory.id)
-                .filter(path -> path.length() <= PATH_BYTES_MAX)
-                .orElseGet(() -> ByteString.of("(inode " + directory.id + ")")));
+    return directory == null ? status : status.at(path(records, directory.id, InodeId.ROOT));
+  }
+
+  /** The path of a quota's directory from a root, or else its number. */
+  static ByteString path(Records records, InodeId directory, InodeId root) {
+    try {
+      return PathReader.below(records, records.require(directory), root, PATH_BYTES_MAX);
+    } catch (Refusal _) {
+      return ByteString.of("(inode " + directory + ")");
+    }
   }
 
   private @Nullable Inode directoryOf(QuotaStatus status) {

@@ -69,7 +69,8 @@ public final class NamespaceReader {
         case Query.ListXattrs list -> listXattrs(list);
         case Query.GetFileMap get -> FileMapReader.read(records, get);
         case Query.ListIncompleteSnapshots list ->
-            UnflushedMounts.after(records.reader(), list.after());
+            UnflushedMounts.after(records.reader(), list.after(), _ -> true);
+        case Query.GetScope _ -> throw new Refusal(Errno.ENODATA);
         case Query.ListSnapshots list -> new StoredSnapshots(records.reader()).list(list);
         case Query.RoomFor room -> withSettings(room, rooms.apply(RoomReader.read(records, room)));
         case Query.GetUsage get ->

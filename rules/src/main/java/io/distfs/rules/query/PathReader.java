@@ -12,7 +12,9 @@ import io.distfs.rules.row.Table;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.key.Scope;
 import io.distfs.shared.message.Answer;
+import io.distfs.shared.message.ScopeInfo;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -33,10 +35,14 @@ public final class PathReader {
   }
 
   private static Answer.Bytes path(Records records, InodeId id, int bytesMax) {
-    Inode inode = records.require(id);
+    return new Answer.Bytes(below(records, records.require(id), InodeId.ROOT, bytesMax));
+  }
+
+  /** The path from a directory that counts as the root; also ENOENT if it does not lead there. */
+  static ByteString below(Records records, Inode inode, InodeId root, int bytesMax) {
     Refusal.when(inode.nlink == 0, Errno.ENOENT);
-    if (id.equals(InodeId.ROOT)) {
-      return new Answer.Bytes(ByteString.of("/"));
+    if (inode.id.equals(root)) {
+      return ByteString.of("/");
     }
     Deque<byte[]> names = new ArrayDeque<>();
     int bytes = 0;
@@ -46,9 +52,10 @@ public final class PathReader {
       bytes += name.length + 1;
       Refusal.when(bytes > bytesMax, Errno.ENAMETOOLONG);
       names.addFirst(name);
-      if (place.directory().equals(InodeId.ROOT)) {
-        return new Answer.Bytes(joined(names, bytes));
+      if (place.directory().equals(root)) {
+        return joined(names, bytes);
       }
+      Refusal.when(place.directory().equals(InodeId.ROOT), Errno.ENOENT);
       place = place(records, records.require(place.directory()));
     }
   }
@@ -67,6 +74,18 @@ public final class PathReader {
     } catch (Refusal _) {
       return Optional.empty();
     }
+  }
+
+  /** A scope with the path of its root, or that root's number if the path is very long. */
+  public static ScopeInfo describe(MetaReader reader, Scope scope) {
+    Records records = new Records(reader);
+    Inode root = records.inode(scope.root());
+    return new ScopeInfo(
+        scope,
+        root == null || root.nlink == 0
+            ? null
+            : find(records, root.id, ScopeInfo.PATH_BYTES_MAX)
+                .orElseGet(() -> ByteString.of("(inode " + root.id + ")")));
   }
 
   /** Its path, or else its number. */

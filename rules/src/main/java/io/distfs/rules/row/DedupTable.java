@@ -15,11 +15,22 @@ import java.util.List;
  * <pre>
  *  queue: 1 | block i64
  *  index: 2 | stored length i32 | checksum i32 | block i64
+ *         3 | tree i64 | stored length i32 | checksum i32 | block i64
+ * </pre>
+ *
+ * <p>A block that a scoped key has written merges only with blocks of the same tree. Otherwise its
+ * writer could probe for the content of others, or supply their original. Its tree is a further
+ * row:
+ *
+ * <pre>
+ *  0 | block i64 -> tree
  * </pre>
  */
 public final class DedupTable {
+  private static final int TREE_TAG = 0;
   private static final int QUEUE_TAG = 1;
   private static final int INDEX_TAG = 2;
+  private static final int TREE_INDEX_TAG = 3;
 
   private final MetaReader reader;
 
@@ -40,7 +51,8 @@ public final class DedupTable {
 
   /** The first indexed blocks with the length and checksum of this one. */
   public List<BlockRow> candidates(BlockInfo block, int countMax) {
-    byte[] prefix = Arrays.copyOf(indexKey(block), 1 + 2 * Integer.BYTES);
+    byte[] key = indexKey(block);
+    byte[] prefix = Arrays.copyOf(key, key.length - Long.BYTES);
     return rows(prefix, Keys.afterPrefix(prefix), countMax);
   }
 
@@ -94,12 +106,26 @@ public final class DedupTable {
     return Keys.tagged(QUEUE_TAG, block.value());
   }
 
-  public static byte[] indexKey(BlockInfo block) {
-    byte[] key = new byte[1 + 2 * Long.BYTES];
-    key[0] = INDEX_TAG;
-    BigEndian.putInt(key, 1, block.length());
-    BigEndian.putInt(key, 1 + Integer.BYTES, block.checksum());
-    BigEndian.putLong(key, 1 + Long.BYTES, block.block().value());
-    return key;
+  public byte[] indexKey(BlockInfo block) {
+    long tree = treeOf(block.block());
+    long content = (long) block.length() << Integer.SIZE | Integer.toUnsignedLong(block.checksum());
+    long id = block.block().value();
+    return tree == 0
+        ? Keys.tagged(INDEX_TAG, content, id)
+        : Keys.tagged(TREE_INDEX_TAG, tree, content, id);
+  }
+
+  /** The root of the tree whose key wrote a block; 0 for a key without a scope. */
+  public long treeOf(BlockId block) {
+    byte[] value = reader.get(Table.DEDUP, treeKey(block));
+    return value == null ? 0 : NumberCodec.decode(value);
+  }
+
+  public static byte[] treeKey(BlockId block) {
+    return Keys.tagged(TREE_TAG, block.value());
+  }
+
+  public static boolean isTreeKey(byte[] key) {
+    return key.length > 0 && key[0] == TREE_TAG;
   }
 }

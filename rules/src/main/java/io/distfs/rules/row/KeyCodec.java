@@ -6,6 +6,7 @@ import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.key.KeyHolder;
 import io.distfs.shared.key.KeyId;
+import io.distfs.shared.key.ScopedKey;
 import io.distfs.shared.message.KnownKey;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -22,6 +23,8 @@ public final class KeyCodec {
   private static final int MOUNT = 2;
   private static final int SPONSORED_MOUNT = 3;
   private static final int READ_ONLY_MOUNT = 4;
+  private static final int SCOPED_MOUNT = 5;
+  private static final int SCOPED_READ_ONLY_MOUNT = 6;
 
   private KeyCodec() {}
 
@@ -34,6 +37,9 @@ public final class KeyCodec {
         out.u8(SERVER).u16(server.id().value());
         out.bytes(ByteString.of(address.host())).u16(address.port());
       }
+      case KeyHolder.Mount(boolean readOnly, ScopedKey scoped) when scoped != null ->
+          ScopeField.write(
+              out.u8(readOnly ? SCOPED_READ_ONLY_MOUNT : SCOPED_MOUNT), scoped.scope());
       case KeyHolder.Mount mount when mount.readOnly() -> out.u8(READ_ONLY_MOUNT);
       case KeyHolder.Mount _ -> {
         ServerId sponsor = known.sponsor();
@@ -58,7 +64,7 @@ public final class KeyCodec {
     ValueReader in = new ValueReader("key", VERSION, value);
     int number = in.i32();
     int kind = in.u8();
-    KeyHolder holder = holder(kind, in);
+    KeyHolder holder = holder(kind, number, in);
     ServerId sponsor = kind == SPONSORED_MOUNT ? new ServerId(in.u16()) : null;
     HostPort address = holder instanceof KeyHolder.Server ? ClusterMapCodec.readAddress(in) : null;
     Timestamp since = in.time();
@@ -66,12 +72,15 @@ public final class KeyCodec {
     return new KnownKey(number, key, holder, address, machine, since, sponsor);
   }
 
-  private static @Nullable KeyHolder holder(int kind, ValueReader in) {
+  private static @Nullable KeyHolder holder(int kind, int number, ValueReader in) {
     return switch (kind) {
       case REMOVED -> null;
       case SERVER -> new KeyHolder.Server(new ServerId(in.u16()));
       case MOUNT, SPONSORED_MOUNT -> new KeyHolder.Mount();
       case READ_ONLY_MOUNT -> new KeyHolder.Mount(true);
+      case SCOPED_MOUNT, SCOPED_READ_ONLY_MOUNT ->
+          new KeyHolder.Mount(
+              kind == SCOPED_READ_ONLY_MOUNT, new ScopedKey(number, ScopeField.read(in)));
       default -> throw new CorruptStateException("key of an unknown kind of holder: " + kind);
     };
   }

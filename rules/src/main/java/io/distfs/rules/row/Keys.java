@@ -67,6 +67,8 @@ public final class Keys {
   public static final int META_SPARSE_TAG = 62;
 
   public static final int META_SAVINGS_TAG = 20;
+  public static final int META_SCOPES_TAG = 21;
+  static final byte[] META_SCOPES = {META_SCOPES_TAG};
   public static final int META_NONCE_TAG = 6;
 
   public static final int SESSION_STATE_TAG = 1;
@@ -83,6 +85,7 @@ public final class Keys {
   public static final int SESSION_MISSED_TAG = 12;
   public static final int SESSION_UPLOAD_TAG = 13;
   public static final int SESSION_EXPIRED_TAG = 14;
+  public static final int SESSION_OF_KEY_TAG = 15;
 
   private Keys() {}
 

@@ -40,6 +40,13 @@ public final class NamedBlocks {
     transaction.put(Table.SESSION, key, value);
   }
 
+  /** Whether an ID lies in an open grant of the session, and no command has named it. */
+  public static boolean isUnused(MetaReader reader, SessionId session, BlockId block) {
+    Grants.Range grant = new Records(reader).grants(session).blockRange(block.value());
+    return grant != null
+        && !isSet(bits(reader.get(Table.SESSION, Keys.named(session, grant)), grant), grant, block);
+  }
+
   /** A grant is closed: no id of it can be named any more. */
   public void forget(Grants.Range grant) {
     transaction.delete(Table.SESSION, Keys.named(session, grant));

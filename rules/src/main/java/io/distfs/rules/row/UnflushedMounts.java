@@ -5,6 +5,7 @@ import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.AwaitedMount;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongPredicate;
 
 /** The rows of {@link Table#SNAPSHOT} that say whose changes a snapshot may lack. Stateless. */
 public final class UnflushedMounts {
@@ -32,7 +33,8 @@ public final class UnflushedMounts {
     }
   }
 
-  public static Answer.IncompleteSnapshots after(MetaReader rows, long snapshot) {
+  public static Answer.IncompleteSnapshots after(
+      MetaReader rows, long snapshot, LongPredicate isShown) {
     List<Answer.IncompleteSnapshots.Entry> page = new ArrayList<>();
     try (MetaReader.Cursor cursor =
         rows.scan(
@@ -40,9 +42,10 @@ public final class UnflushedMounts {
             Keys.afterPrefix(Keys.tagged(TAG, snapshot)),
             Keys.tagged(TAG + 1, 0))) {
       while (page.size() < Answer.IncompleteSnapshots.PAGE_MAX && cursor.next()) {
-        page.add(
-            new Answer.IncompleteSnapshots.Entry(
-                Keys.numberAt(cursor.key(), 1), decode(cursor.value())));
+        long number = Keys.numberAt(cursor.key(), 1);
+        if (isShown.test(number)) {
+          page.add(new Answer.IncompleteSnapshots.Entry(number, decode(cursor.value())));
+        }
       }
     }
     return new Answer.IncompleteSnapshots(page);

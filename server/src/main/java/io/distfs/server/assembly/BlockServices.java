@@ -1,5 +1,8 @@
 package io.distfs.server.assembly;
 
+import io.distfs.server.access.GrantGate;
+import io.distfs.server.access.ScopeChecks;
+import io.distfs.server.access.TicketGate;
 import io.distfs.server.block.BlockUsage;
 import io.distfs.server.disk.DiskArray;
 import io.distfs.server.metadata.LocalBlockTable;
@@ -16,11 +19,14 @@ import io.distfs.server.replication.Sweeper;
 import io.distfs.server.task.Step;
 import io.distfs.server.task.TaskLane;
 import io.distfs.server.task.TaskSpec;
+import io.distfs.shared.message.BlockPiece;
 import io.distfs.shared.route.Routes;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.BlockRpcs;
 import io.distfs.shared.transport.MessageKind;
+import io.distfs.shared.wire.BlockCodec;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Wires the services for blocks: transfers and deletion. */
@@ -100,13 +106,24 @@ final class BlockServices {
     return transfers.idleNanos();
   }
 
-  void register(Routes routes) {
-    routes.handleRaw(MessageKind.BLOCK_PIECE, transfers::piece);
-    routes.handleRaw(MessageKind.BLOCK_BATCH, transfers::batch);
-    routes.handle(BlockRpcs.BLOCK_READ, transfers::read);
-    routes.handle(BlockRpcs.BLOCK_READV, transfers::readVector);
+  void register(Routes routes, ScopeChecks scopes) {
+    TicketGate tickets = new TicketGate(scopes.tickets(), scopes.denials());
+    GrantGate grants = new GrantGate(core.state(), core.raft()::catchUp, scopes.denials());
+    routes.handleRaw(
+        MessageKind.BLOCK_PIECE,
+        grants.uploads(
+            header -> List.of(BlockCodec.decodePiece(header).block()), transfers::piece));
+    routes.handleRaw(
+        MessageKind.BLOCK_BATCH,
+        grants.uploads(
+            header ->
+                BlockCodec.decodeBatch(header).blocks().stream().map(BlockPiece::block).toList(),
+            transfers::batch));
+    routes.handle(BlockRpcs.BLOCK_READ, tickets.single(transfers::read));
+    routes.handle(BlockRpcs.BLOCK_READV, tickets.vector(transfers::readVector));
     routes.handle(BlockRpcs.BLOCK_LOCATE, transfers::locate);
-    routes.serve(BlockRpcs.BLOCK_ABANDON, core.pools().blockRequests(), transfers::abandon);
+    routes.handle(
+        BlockRpcs.BLOCK_ABANDON, grants.abandons(core.pools().blockRequests(), transfers::abandon));
     routes.handle(BlockRpcs.BLOCK_SALVAGE, core.pools().blockRequests(), replicas::serveSalvage);
   }
 

@@ -4,6 +4,7 @@ import io.distfs.rules.query.StateFacts;
 import io.distfs.rules.query.StoredSnapshots;
 import io.distfs.rules.row.Limits;
 import io.distfs.rules.row.MetaStore;
+import io.distfs.server.access.ScopeChecks;
 import io.distfs.server.frontend.InspectService;
 import io.distfs.server.frontend.LeaseService;
 import io.distfs.server.frontend.MutationService;
@@ -69,6 +70,7 @@ public final class MetadataServices {
   private final InspectService inspect;
   private final SystemCommands commands;
   private final LeaderDuties duties;
+  private final ScopeChecks scopes;
 
   /**
    * Builds the services and has them follow the state. Starts no task, so it needs no server.
@@ -79,6 +81,7 @@ public final class MetadataServices {
     this.context = context;
     MetadataState state = context.state();
     LongSupplier nanoClock = context.nanoClock();
+    scopes = new ScopeChecks(state);
     SessionWatch watch = new SessionWatch();
     ReadOnlySessions readOnly = new ReadOnlySessions(state::snapshot, nanoClock.getAsLong());
     CollectionPace pace = new CollectionPace(nanoClock.getAsLong());
@@ -87,7 +90,7 @@ public final class MetadataServices {
     desk = new LeaseDesk(context, batcher, watch::isStale);
     commands = new SystemCommands(batcher, desk);
     positions = new OrphanPositions(context, commands);
-    sessions = new SessionService(context, watch, readOnly, positions);
+    sessions = new SessionService(context, watch, readOnly, positions, scopes);
     expiry =
         new SessionExpiry(
             context, new SessionExpiry.Parts(watch, desk.leases(), commands, readOnly, positions));
@@ -103,8 +106,11 @@ public final class MetadataServices {
     LockAdmission lockAdmission = new LockAdmission(state, desk.delegations(), expiry, readOnly);
     mutations =
         new MutationService(
-            context, new MutationService.Parts(sessions, space, lockAdmission, pace, desk.gate()));
-    queries = new QueryService(context, desk, space, lockAdmission);
+            context,
+            new MutationService.Parts(sessions, space, lockAdmission, pace, desk.gate(), scopes));
+    queries =
+        new QueryService(
+            context, new QueryService.Parts(desk, space, lockAdmission, sessions, scopes));
     deliveries = new LateDeliveries(context, watch, desk, commands);
     desk.afterRound(
         () -> {
@@ -115,12 +121,12 @@ public final class MetadataServices {
     state.onApplied(expiry::applied);
     state.onLeadership(new TermChanges());
 
-    locks = new LockService(context, sessions, watch, desk.delegations());
+    locks = new LockService(context, sessions, watch, desk.delegations(), scopes);
     leases =
         new LeaseService(
             context,
             new LeaseService.Parts(
-                sessions, mutations, queries, space, commands, desk, deliveries));
+                sessions, mutations, queries, space, commands, desk, deliveries, scopes));
     inspect = new InspectService(context, sessions, watch, desk, locks);
     verify = new VerifyService(context, verifier);
     duties = new LeaderDuties(context, commands, space, pace, expiry::allowsCollection);
@@ -159,6 +165,7 @@ public final class MetadataServices {
     AuditLogger.follow(core.state());
     MetadataServices services = new MetadataServices(context, core.pools().verifier());
     services.inspect.exportTo(core.metrics());
+    services.scopes.denials().exportTo(core.metrics());
     services.verify.takeTurnsAs(core.id());
     core.tasks().exportReads("state-check", services.verify.reads());
     core.maintenance().addActivities(() -> snapshotActivities(core.state()));
@@ -186,6 +193,10 @@ public final class MetadataServices {
           ? List.of()
           : List.of(new Activity("snapshots", backlog, 0, -1, false));
     }
+  }
+
+  ScopeChecks scopes() {
+    return scopes;
   }
 
   SpaceAdmission space() {

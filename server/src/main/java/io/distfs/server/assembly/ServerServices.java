@@ -1,5 +1,6 @@
 package io.distfs.server.assembly;
 
+import io.distfs.server.access.Denials;
 import io.distfs.server.cluster.ClusterService;
 import io.distfs.server.cluster.Exchange;
 import io.distfs.server.cluster.Reporter;
@@ -209,7 +210,7 @@ final class ServerServices {
     core.maintenance().register(routes);
     metadata.register(routes);
     monitoring.register(routes);
-    blockServices.register(routes);
+    blockServices.register(routes, metadata.scopes());
     upkeep.register(routes);
     rebuilds.register(routes);
     repairs.register(routes);
@@ -219,6 +220,10 @@ final class ServerServices {
     routes.handle(ClusterRpcs.SERVER_REPORT, cluster::report);
     routes.serve(MonitoringRpcs.SERVER_LOAD, _ -> parts.rpcMetrics().load());
     return routes;
+  }
+
+  Denials denials() {
+    return metadata.scopes().denials();
   }
 
   Reporter reporter() {

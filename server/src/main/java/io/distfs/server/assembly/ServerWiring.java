@@ -187,7 +187,9 @@ public final class ServerWiring {
     Map<MessageKind, RequestHandler> handlers =
         routes.networkHandlers(rpcMetrics::measured, throttle::limit);
     String admin = services.adminSocket();
-    Reception reception = new Reception(identity, standing.introducer(state, admin), handlers);
+    Reception reception =
+        new Reception(
+            identity, standing.introducer(state, admin), handlers, services.denials()::count);
     closing
         .add("transport", receive(reception, listening))
         .measureWith(rpcMetrics); // to be closed first

@@ -49,11 +49,13 @@ final class DedupRound {
   }
 
   private List<BlockRow> candidates(BlockInfo block) {
-    List<BlockRow> indexed = ports.read(table -> table.candidates(block, CANDIDATES_MAX));
-    return Stream.concat(indexed.stream(), unique.stream())
-        .filter(other -> other.info().resembles(block))
-        .limit(CANDIDATES_MAX)
-        .toList();
+    return ports.read(
+        table ->
+            Stream.concat(table.candidates(block, CANDIDATES_MAX).stream(), unique.stream())
+                .filter(other -> other.info().resembles(block))
+                .filter(other -> table.treeOf(other.block()) == table.treeOf(block.block()))
+                .limit(CANDIDATES_MAX)
+                .toList());
   }
 
   private boolean haveEqualBytes(BlockInfo block, BlockInfo original) {

@@ -1,6 +1,7 @@
 package io.distfs.server.frontend;
 
 import io.distfs.rules.query.LockReader;
+import io.distfs.rules.query.PathReader;
 import io.distfs.rules.query.StateFacts;
 import io.distfs.rules.row.DelegationRow;
 import io.distfs.rules.row.MetaStore;
@@ -22,6 +23,7 @@ import io.distfs.shared.inspect.InspectRequest;
 import io.distfs.shared.inspect.MountReport;
 import io.distfs.shared.inspect.SessionInfo;
 import io.distfs.shared.inspect.Traffic;
+import io.distfs.shared.key.ScopedKey;
 import io.distfs.shared.metrics.Metrics;
 import io.distfs.shared.route.Call;
 import java.nio.ByteBuffer;
@@ -83,8 +85,7 @@ public final class InspectService {
   private ByteBuffer respond(InspectRequest request, MetaStore.Snapshot snapshot) {
     FileInspection files = new FileInspection(snapshot, locks);
     return switch (request) {
-      case InspectRequest.Sessions page ->
-          InspectCodec.encodeSessions(sessions(snapshot, page.after()));
+      case InspectRequest.Sessions page -> InspectCodec.encodeSessions(sessions(snapshot, page));
       case InspectRequest.LockedFiles page ->
           InspectCodec.encodeLocks(files.lockedFiles(page.after()));
       case InspectRequest.OneFile file -> InspectCodec.encodeFile(files.file(file, leases, now()));
@@ -96,7 +97,7 @@ public final class InspectService {
     };
   }
 
-  private List<SessionInfo> sessions(MetaStore.Snapshot snapshot, SessionId after) {
+  private List<SessionInfo> sessions(MetaStore.Snapshot snapshot, InspectRequest.Sessions request) {
     StateFacts facts = new StateFacts(snapshot);
     Map<SessionId, Long> late = leases.with(table -> table.awaited(now()));
     Map<SessionId, Timestamp> stale = facts.staleSessions();
@@ -108,11 +109,12 @@ public final class InspectService {
     List<SessionInfo> page = new ArrayList<>();
     for (SessionIdentity identity : facts.sessions()) {
       SessionId id = identity.session();
-      if (id.compareTo(after) > 0 && page.size() < PAGE_SESSIONS) {
+      if (id.compareTo(request.after()) > 0 && page.size() < PAGE_SESSIONS) {
         long silentMillis = silentMillis(id, stale.get(id));
         boolean isLate =
             silentMillis >= unresponsiveMillis || (late != null && late.containsKey(id));
         MountReports.Entry entry = reports.of(id);
+        ScopedKey scoped = request.withScopes() ? identity.scoped() : null;
         page.add(
             new SessionInfo(
                 new Holder(id, identity.client()),
@@ -120,7 +122,8 @@ public final class InspectService {
                 silentMillis,
                 LockReader.countOf(snapshot, id),
                 entry == null ? null : entry.report(),
-                entry == null ? Traffic.NONE : entry.perSecond(now())));
+                entry == null ? Traffic.NONE : entry.perSecond(now()),
+                scoped == null ? null : PathReader.describe(snapshot, scoped.scope())));
       }
     }
     return page;

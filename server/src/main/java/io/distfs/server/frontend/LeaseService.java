@@ -4,6 +4,7 @@ import io.distfs.rules.query.StateFacts;
 import io.distfs.rules.row.LateDeliveryTable;
 import io.distfs.rules.row.Level;
 import io.distfs.rules.row.MetaStore;
+import io.distfs.server.access.ScopeChecks;
 import io.distfs.server.lease.LeaseTable;
 import io.distfs.server.lease.Told;
 import io.distfs.server.metadata.DelegationRecalls;
@@ -12,7 +13,6 @@ import io.distfs.server.metadata.LeaseDesk;
 import io.distfs.server.metadata.MetadataContext;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.metadata.ReadGate;
-import io.distfs.server.metadata.ReadOnlyGuard;
 import io.distfs.server.metadata.SystemCommands;
 import io.distfs.server.raft.RaftEngine;
 import io.distfs.server.session.LateDeliveries;
@@ -64,6 +64,7 @@ public final class LeaseService {
   private final SystemCommands commands;
   private final LeaseDesk desk;
   private final LateDeliveries deliveries;
+  private final ScopeChecks scopes;
   private final Supplier<Timestamp> clock;
   private final LongSupplier nanoClock;
 
@@ -81,7 +82,8 @@ public final class LeaseService {
       SpaceAdmission space,
       SystemCommands commands,
       LeaseDesk desk,
-      LateDeliveries deliveries) {}
+      LateDeliveries deliveries,
+      ScopeChecks scopes) {}
 
   /** A service over these parts, which stay the caller's. */
   public LeaseService(MetadataContext context, Parts parts) {
@@ -94,6 +96,7 @@ public final class LeaseService {
     this.commands = parts.commands();
     this.desk = parts.desk();
     this.deliveries = parts.deliveries();
+    this.scopes = parts.scopes();
     this.hints = new MountHints(state);
     this.clock = context.clock();
     this.nanoClock = context.nanoClock();
@@ -144,7 +147,8 @@ public final class LeaseService {
     LeasedKeepAlive sign = renewal.sign();
     StateFacts facts = new StateFacts(snapshot);
     KeepAlive.Reply alive =
-        sessions.renew(new KeepAlive(sign.session(), sign.orphanPosition()), facts);
+        sessions.renew(
+            call.request(), new KeepAlive(sign.session(), sign.orphanPosition()), snapshot);
     Room room =
         new Room(space.allowsWriteBehind(snapshot), facts.hasInlineRoom(), hints.of(snapshot));
     boolean enables =
@@ -223,7 +227,7 @@ public final class LeaseService {
   /** {@code LEASED_QUERY}: as {@link QueryService#query}, with leases of what is told. */
   private void query(LeasedQuery query, Call<LeasedQuery.Reply> call) {
     sessions.requireOwner(call.request(), query.session());
-    ReadOnlyGuard.check(call.request(), query.query());
+    queries.admit(call.request(), query.query());
     if (!isServed(call.responder())) {
       return;
     }
@@ -232,7 +236,7 @@ public final class LeaseService {
     } else {
       queries.ask(
           query,
-          call.responder(),
+          call,
           (answer, told) ->
               call.replyOrRepeat(
                   withLeases(query.query(), answer, told), () -> query(query, call)));
@@ -308,7 +312,7 @@ public final class LeaseService {
     if (wish.wanted().equals(DelegationRecalls.PENDING)) {
       call.responder().afterWhile(DELEGATION_POLL_NANOS, () -> call.reply(Empty.MESSAGE));
     } else if (isServed(call.responder())) {
-      desk.line().await(wish, call, nanoClock.getAsLong());
+      desk.line().await(scopes.narrow(call.request(), wish), call, nanoClock.getAsLong());
       desk.lookSoon();
     }
   }
@@ -317,7 +321,7 @@ public final class LeaseService {
   private void recallReaders(AwaitLease wish, Call<Empty> call) {
     sessions.requireOwner(call.request(), wish.session());
     if (isServed(call.responder())) {
-      desk.line().awaitReaders(wish, call, nanoClock.getAsLong());
+      desk.line().awaitReaders(scopes.narrow(call.request(), wish), call, nanoClock.getAsLong());
       desk.lookSoon();
     }
   }

@@ -25,7 +25,7 @@ final class MutationGuard {
    * @throws FsException EOPNOTSUPP
    */
   static void requireLevel(Mutation mutation, int level) {
-    int wanted = Math.max(Footprint.of(mutation).kind().level(), levelOfFields(mutation));
+    int wanted = levelOf(mutation);
     if (wanted > level) {
       throw new FsException(
           Errno.EOPNOTSUPP,
@@ -40,11 +40,17 @@ final class MutationGuard {
    * @throws FsException EPERM, EINVAL
    */
   static void requireFromClient(Command command) {
-    switch (Footprint.of(command.mutation()).kind().sender()) {
+    requireFromClient(command, command.mutation());
+    if (command.mutation() instanceof Mutation.Together all) {
+      all.parts().forEach(part -> requireFromClient(command, part.mutation()));
+    }
+  }
+
+  private static void requireFromClient(Command command, Mutation mutation) {
+    switch (Footprint.of(mutation).kind().sender()) {
       case LEADER, LEADER_FOR_SESSION ->
           throw new FsException(
-              Errno.EPERM,
-              command.mutation().getClass().getSimpleName() + " may be sent only by the leader");
+              Errno.EPERM, mutation.getClass().getSimpleName() + " may be sent only by the leader");
       case ANYONE -> {}
       case SESSION, SESSION_OR_LEADER -> {
         if (command.session().equals(SessionId.SYSTEM) || command.sequence() < 1) {
@@ -54,6 +60,10 @@ final class MutationGuard {
         }
       }
     }
+  }
+
+  private static int levelOf(Mutation mutation) {
+    return Math.max(Footprint.of(mutation).kind().level(), levelOfFields(mutation));
   }
 
   /** Older servers cannot decode these fields of mutations that they know. */
@@ -70,7 +80,7 @@ final class MutationGuard {
           FeatureLevel.RESILIENCE;
       case Mutation.Together all ->
           all.parts().stream()
-              .mapToInt(part -> levelOfFields(part.mutation()))
+              .mapToInt(part -> levelOf(part.mutation()))
               .max()
               .orElse(FeatureLevel.FIRST);
       default -> FeatureLevel.FIRST;

@@ -2,6 +2,7 @@ package io.distfs.server.frontend;
 
 import io.distfs.rules.query.StateFacts;
 import io.distfs.rules.row.MetaStore;
+import io.distfs.server.access.ScopeChecks;
 import io.distfs.server.lock.LockAdmission;
 import io.distfs.server.metadata.AdmittedCommand;
 import io.distfs.server.metadata.ChangeGate;
@@ -36,6 +37,7 @@ public final class MutationService {
   private final LockAdmission locks;
   private final CollectionPace collectionPace;
   private final ChangeGate gate;
+  private final ScopeChecks scopes;
 
   /** What a mutation passes on its way into the log. */
   public record Parts(
@@ -43,7 +45,8 @@ public final class MutationService {
       SpaceAdmission space,
       LockAdmission locks,
       CollectionPace collectionPace,
-      ChangeGate gate) {}
+      ChangeGate gate,
+      ScopeChecks scopes) {}
 
   /** A service over these parts, which stay the caller's. */
   public MutationService(MetadataContext context, Parts parts) {
@@ -54,6 +57,7 @@ public final class MutationService {
     this.locks = parts.locks();
     this.collectionPace = parts.collectionPace();
     this.gate = parts.gate();
+    this.scopes = parts.scopes();
   }
 
   /** {@code MUTATE}: into the log, in the order of arrival. */
@@ -83,7 +87,11 @@ public final class MutationService {
     }
     collectionPace.heard(command.mutation(), now);
     Responder responder = sessions.admit(request, logged, call.responder(), now);
-    gate.enter(new AdmittedCommand(command, logged, bytes), responder, leased, now);
+    gate.enter(
+        new AdmittedCommand(command, logged, bytes, scopes.response(request, logged)),
+        responder,
+        leased,
+        now);
   }
 
   /**
@@ -95,7 +103,10 @@ public final class MutationService {
         request.isReadOnly()
             ? ReadOnlyGuard.asLogged(command.mutation(), state.level(), space::isShort)
             : command.mutation();
-    Mutation mutation = space.admit(permitted);
+    if (permitted instanceof Mutation.ReadOnly || permitted instanceof Mutation.Denied) {
+      scopes.denials().count(request.kind());
+    }
+    Mutation mutation = space.admit(scopes.admit(request, command, permitted));
     KeyId key = request.key();
     return switch (mutation) {
       case Mutation.OpenSession open

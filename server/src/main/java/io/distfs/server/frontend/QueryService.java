@@ -4,6 +4,7 @@ import io.distfs.rules.query.NamespaceReader;
 import io.distfs.rules.query.Space;
 import io.distfs.rules.query.StateFacts;
 import io.distfs.rules.row.MetaStore;
+import io.distfs.server.access.ScopeChecks;
 import io.distfs.server.lease.Told;
 import io.distfs.server.lock.LockAdmission;
 import io.distfs.server.metadata.LeaseDesk;
@@ -11,6 +12,7 @@ import io.distfs.server.metadata.MetadataContext;
 import io.distfs.server.metadata.QuestionLine;
 import io.distfs.server.metadata.ReadGate;
 import io.distfs.server.metadata.ReadOnlyGuard;
+import io.distfs.server.session.SessionService;
 import io.distfs.server.space.SpaceAdmission;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
@@ -20,7 +22,7 @@ import io.distfs.shared.message.LeasedQuery;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.message.QueryFootprint;
 import io.distfs.shared.route.Call;
-import io.distfs.shared.transport.Responder;
+import io.distfs.shared.transport.Request;
 import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -38,25 +40,45 @@ public final class QueryService {
   private final LeaseDesk leases;
   private final SpaceAdmission space;
   private final LockAdmission locks;
+  private final SessionService sessions;
+  private final ScopeChecks scopes;
+
+  /** What a query passes on its way to the state. */
+  public record Parts(
+      LeaseDesk leases,
+      SpaceAdmission space,
+      LockAdmission locks,
+      SessionService sessions,
+      ScopeChecks scopes) {}
 
   /** A service over these parts, which stay the caller's. */
-  public QueryService(
-      MetadataContext context, LeaseDesk leases, SpaceAdmission space, LockAdmission locks) {
+  public QueryService(MetadataContext context, Parts parts) {
     this.gate = context.newReadGate(context.readers());
     this.nanoClock = context.nanoClock();
-    this.leases = leases;
-    this.space = space;
-    this.locks = locks;
+    this.leases = parts.leases();
+    this.space = parts.space();
+    this.locks = parts.locks();
+    this.sessions = parts.sessions();
+    this.scopes = parts.scopes();
   }
 
   /** {@code QUERY}: from a snapshot taken after a read barrier. */
   public void query(Query query, Call<Answer> call) {
-    ReadOnlyGuard.check(call.request(), query);
+    admit(call.request(), query);
     // Nobody: who asks so is not known.
     ask(
         new LeasedQuery(SessionId.SYSTEM, Generation.NONE, query),
-        call.responder(),
+        call,
         (answer, _) -> call.replyOrRepeat(answer, () -> query(query, call)));
+  }
+
+  /** Throws unless the sender's key may send such a query at all. */
+  void admit(Request request, Query query) {
+    ReadOnlyGuard.check(request, query);
+    scopes.requirePossible(request, query);
+    if (query instanceof Query.FindLock find && request.scoped() != null) {
+      sessions.requireOwner(request, find.session());
+    }
   }
 
   /** Sends the response to a query. */
@@ -71,11 +93,11 @@ public final class QueryService {
    * each round. What turns up after the last step has come there since, and to wait for it would
    * have no end beside a writer.
    */
-  void ask(LeasedQuery asked, Responder responder, Replier replier) {
+  void ask(LeasedQuery asked, Call<?> call, Replier replier) {
     boolean isBold = !asked.sureOf().equals(Generation.NONE);
     if (asked.query() instanceof Query.Prefetch && !asked.session().equals(SessionId.SYSTEM)) {
       // No round of recalls: an inode that may be dirty gets no lease, and is omitted for that.
-      ask(asked, responder, replier, 0, isBold);
+      ask(asked, call, replier, 0, isBold);
       return;
     }
     int steps =
@@ -88,7 +110,7 @@ public final class QueryService {
               1;
           default -> 0;
         };
-    ask(asked, responder, replier, steps + 1, isBold);
+    ask(asked, call, replier, steps + 1, isBold);
   }
 
   /**
@@ -96,11 +118,12 @@ public final class QueryService {
    *
    * @param isBold whether to try without a read barrier, which takes longer than all else
    */
-  private void ask(
-      LeasedQuery asked, Responder responder, Replier replier, int rounds, boolean isBold) {
+  private void ask(LeasedQuery asked, Call<?> call, Replier replier, int rounds, boolean isBold) {
     ReadGate.Read read =
         (snapshot, to) -> {
-          Answer answer = answer(asked.query(), snapshot);
+          Answer answer =
+              scopes.answer(
+                  call.request(), asked.query(), snapshot, query -> answer(query, snapshot));
           List<InodeId> inodes = List.copyOf(QueryFootprint.of(asked.query()).leasable(answer));
           Told told = new Told(asked.session(), inodes, new StateFacts(snapshot).appliedIndex());
           Query needed = withoutPrefetch(asked.query());
@@ -108,27 +131,27 @@ public final class QueryService {
             // A prefetch is no reason to wait for an unresponsive mount, or to end its session.
             ask(
                 new LeasedQuery(asked.session(), asked.sureOf(), needed),
-                to,
+                call,
                 replier,
                 rounds,
                 isBold);
             return;
           }
-          Runnable again = () -> ask(asked, to, replier, rounds - 1, false);
+          Runnable again = () -> ask(asked, call, replier, rounds - 1, false);
           var question = new QuestionLine.Question(told, to, again, nanoClock.getAsLong());
           if (rounds > 0 && leases.questions().hold(question)) {
             return;
           }
           if (isBold && !leases.leases().isCurrent(told, asked.sureOf(), gate.ledNanos())) {
-            ask(asked, to, replier, rounds, false);
+            ask(asked, call, replier, rounds, false);
           } else {
             replier.reply(answer, told);
           }
         };
     if (isBold) {
-      gate.bypass(read, responder);
+      gate.bypass(read, call.responder());
     } else {
-      gate.enter(read, responder);
+      gate.enter(read, call.responder());
     }
   }
 

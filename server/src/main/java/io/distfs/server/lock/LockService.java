@@ -7,6 +7,7 @@ import io.distfs.rules.query.LockReader;
 import io.distfs.rules.query.StateFacts;
 import io.distfs.rules.row.DelegationRow;
 import io.distfs.rules.row.MetaStore;
+import io.distfs.server.access.ScopeChecks;
 import io.distfs.server.metadata.DelegationRecalls;
 import io.distfs.server.metadata.Leadership;
 import io.distfs.server.metadata.MetadataContext;
@@ -60,6 +61,7 @@ public final class LockService {
   private final SessionWatch watch;
   private final SessionService sessions;
   private final DelegationRecalls delegations;
+  private final ScopeChecks scopes;
   private final Executor readers;
   private final LongSupplier nanoClock;
   private final ReentrantLock lock = Scheduler.current().newLock();
@@ -84,7 +86,9 @@ public final class LockService {
       MetadataContext context,
       SessionService sessions,
       SessionWatch watch,
-      DelegationRecalls delegations) {
+      DelegationRecalls delegations,
+      ScopeChecks scopes) {
+    this.scopes = scopes;
     this.raft = context.raft();
     this.state = context.state();
     this.watch = watch;
@@ -119,6 +123,10 @@ public final class LockService {
       return;
     }
     watch.heardIfKnown(wish.session(), nanoClock.getAsLong());
+    if (!scopes.permits(call.request(), wish)) {
+      call.reply(Verdict.FREE); // as for an inode that does not exist: the lock itself gets ESTALE
+      return;
+    }
     List<Told<Call<Verdict>>> told = new ArrayList<>();
     lock.lock();
     try {

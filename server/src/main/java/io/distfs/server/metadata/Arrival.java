@@ -21,6 +21,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +32,7 @@ final class Arrival implements Waiter {
   private final Command command;
   private final Mutation logged;
   private final ByteBuffer bytes;
+  private final UnaryOperator<Outcome> response;
 
   private final Footprint change;
   private final Responder responder;
@@ -59,6 +61,7 @@ final class Arrival implements Waiter {
     this.command = admitted.command();
     this.logged = admitted.logged();
     this.bytes = admitted.bytes();
+    this.response = admitted.response();
     // A refusal in its place changes nothing.
     this.change = Footprint.of(admitted.logged()).unleased();
     this.responder = responder;
@@ -94,8 +97,9 @@ final class Arrival implements Waiter {
             command.session(), command.sequence(), command.lowestOpen(), new Mutation.NotYet()));
   }
 
+  /** As it is logged: a refused lock must recall no delegation. */
   Command command() {
-    return command;
+    return new Command(command.session(), command.sequence(), command.lowestOpen(), logged);
   }
 
   SessionId by() {
@@ -144,7 +148,7 @@ final class Arrival implements Waiter {
   }
 
   private void answer(Outcome applied, boolean bringsLeases) {
-    Outcome outcome = ReadOnlyGuard.asAnswered(command.mutation(), logged, applied);
+    Outcome outcome = response.apply(ReadOnlyGuard.asAnswered(command.mutation(), logged, applied));
     countOut();
     if (!leased) {
       if (entrant != null) {

@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,7 +92,9 @@ public final class ChangeGate {
   /** See {@link SystemCommands#proposeGated}. */
   void enterOwn(Mutation mutation, Responder responder) {
     Command command = Command.system(mutation);
-    var admitted = new AdmittedCommand(command, mutation, CommandCodec.encode(command));
+    var admitted =
+        new AdmittedCommand(
+            command, mutation, CommandCodec.encode(command), UnaryOperator.identity());
     enter(admitted, responder, false, nanoClock.getAsLong());
   }
 

@@ -2,6 +2,7 @@ package io.distfs.server.security;
 
 import io.distfs.rules.audit.AuditReader;
 import io.distfs.rules.query.AccessReader;
+import io.distfs.rules.query.PathReader;
 import io.distfs.rules.row.Level;
 import io.distfs.rules.row.MetaStore;
 import io.distfs.rules.row.TokenRow;
@@ -10,6 +11,7 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.key.KeyHolder;
+import io.distfs.shared.key.Scope;
 import io.distfs.shared.key.Token;
 import io.distfs.shared.message.AccessChange;
 import io.distfs.shared.message.AdminAnswer;
@@ -18,10 +20,13 @@ import io.distfs.shared.message.KnownKey;
 import io.distfs.shared.message.MemberChange;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Result;
+import io.distfs.shared.message.ScopeInfo;
 import io.distfs.shared.route.Call;
 import java.security.SecureRandom;
 import java.util.Comparator;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -63,6 +68,7 @@ public final class AdminService {
                       parts.clock().get(), access.tokens().stream().map(TokenRow::token).toList()));
       case AdminRequest.ListKeys list ->
           read(access -> new AdminAnswer.Keys(keysAfter(access, list.after())));
+      case AdminRequest.ListScopes list -> CompletableFuture.completedFuture(scopes(list));
       case AdminRequest.ListAudit list -> CompletableFuture.completedFuture(audit(list.after()));
       case AdminRequest.RemoveKey remove -> removeKey(remove.number());
       case AdminRequest.AddMount add ->
@@ -107,6 +113,19 @@ public final class AdminService {
     }
   }
 
+  private AdminAnswer scopes(AdminRequest.ListScopes list) {
+    try (MetaStore.Snapshot snapshot = parts.state().snapshot()) {
+      AccessReader access = new AccessReader(snapshot);
+      SortedMap<Integer, ScopeInfo> page = new TreeMap<>();
+      (list.ofTokens() ? access.tokenScopes() : access.keyScopes())
+          .tailMap(list.after(), false).entrySet().stream()
+              .limit(AdminAnswer.Scopes.COUNT_MAX)
+              .forEach(
+                  each -> page.put(each.getKey(), PathReader.describe(snapshot, each.getValue())));
+      return new AdminAnswer.Scopes(page);
+    }
+  }
+
   private static List<KnownKey> keysAfter(AccessReader access, int after) {
     return access.keys().stream()
         .filter(key -> key.number() > after)
@@ -128,19 +147,42 @@ public final class AdminService {
           "no other machine can reach this cluster: run 'distfs-server init', which"
               + " sets 'listen' in server.yaml");
     }
-    byte[] secret = new byte[Token.SECRET_BYTES];
-    random.nextBytes(secret);
-    ByteString kept = ByteString.wrap(secret);
-    AccessChange change =
+    ByteString kept = secret(Token.SECRET_BYTES);
+    var token =
         new AccessChange.MakeToken(Token.sha256(kept), wish.role(), wish.seconds(), wish.uses());
+    Scope scope = wish.scope();
+    AccessChange change =
+        scope == null
+            ? token
+            : new AccessChange.MakeScopedToken(
+                token, scope, secret(AccessChange.MakeScopedToken.SECRET_BYTES));
     return parts
         .propose(change)
         .thenApply(
             outcome -> {
-              require(outcome, "too many tokens: revoke some");
+              require(outcome, tokenRefusal(outcome.errno()));
               int number = (int) ((Result.Granted) outcome.result()).first();
-              return new AdminAnswer.NewToken(new Token(wish.role(), number, kept, servers));
+              return new AdminAnswer.NewToken(
+                  new Token(wish.role(), number, kept, servers, scope != null));
             });
+  }
+
+  private ByteString secret(int bytes) {
+    byte[] secret = new byte[bytes];
+    random.nextBytes(secret);
+    return ByteString.wrap(secret);
+  }
+
+  private static String tokenRefusal(Errno errno) {
+    return switch (errno) {
+      case ESTALE -> "it was removed";
+      case ENOTDIR -> "it is not a directory";
+      case EROFS -> "it is in a snapshot";
+      case EPERM -> "it is in the trash";
+      case EBUSY ->
+          "the servers are still indexing hard links after the upgrade; see 'distfs status'";
+      default -> "too many tokens: revoke some";
+    };
   }
 
   private CompletableFuture<AdminAnswer> removeKey(int number) {

@@ -1,5 +1,8 @@
 package io.distfs.server.security;
 
+import io.distfs.rules.query.AccessReader;
+import io.distfs.rules.row.MetaStore;
+import io.distfs.rules.row.TokenRow;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.key.KeyHolder;
@@ -8,6 +11,7 @@ import io.distfs.shared.key.Token;
 import io.distfs.shared.message.AccessChange;
 import io.distfs.shared.message.EnrolReply;
 import io.distfs.shared.message.EnrolRequest;
+import io.distfs.shared.message.KnownKey;
 import io.distfs.shared.message.MemberChange;
 import io.distfs.shared.message.ServerWish;
 import io.distfs.shared.route.Call;
@@ -73,7 +77,7 @@ public final class EnrolService {
         .thenApply(
             outcome -> {
               if (outcome.errno() == Errno.OK) {
-                return parts.welcome();
+                return welcome(wish, key);
               }
               throw outcome.errno() == Errno.EEXIST
                   ? new FsException(
@@ -82,6 +86,32 @@ public final class EnrolService {
                           + " again")
                   : tokens.refusal(wish.token(), wish.role(), outcome.errno());
             });
+  }
+
+  /**
+   * A key keeps the rights that it was registered with. Released versions went on with a token that
+   * differs only in being read-only, so that is a warning.
+   */
+  private EnrolReply welcome(EnrolRequest wish, KeyId key) {
+    EnrolReply welcome = parts.welcome();
+    try (MetaStore.Snapshot snapshot = parts.state().snapshot()) {
+      AccessReader access = new AccessReader(snapshot);
+      KnownKey known = access.key(key);
+      TokenRow token = access.token(wish.token());
+      if (known == null
+          || token == null
+          || !token.secretSha256().equals(Token.sha256(wish.secret()))
+          || token.holder(known.number()).equals(known.holder())) {
+        return welcome;
+      }
+      String mismatch =
+          "this machine is registered as key %d, with other rights than token %d gives; unmount, run 'distfs keys remove %1$d' on a server, and mount again"
+              .formatted(known.number(), wish.token());
+      if (token.scope() != null || (known.holder() != null && known.holder().scoped() != null)) {
+        throw new FsException(Errno.EACCES, mismatch);
+      }
+      return new EnrolReply(welcome.cluster(), welcome.servers(), null, mismatch);
+    }
   }
 
   private CompletableFuture<EnrolReply> server(EnrolRequest wish, KeyId key, ServerWish server) {

@@ -10,6 +10,7 @@ import io.distfs.shared.transport.Responder;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,18 +52,28 @@ public final class ReadOnlyThrottle {
   /** The handler behind the limits of its kind. Long polls have limits of their own. */
   public RequestHandler limit(MessageKind kind, RequestHandler handler) {
     return switch (kind.throttle()) {
-      case MUTATIONS -> limit(handler, mutations, commands);
-      case FLUSHES -> limit(handler, queries, flushes);
-      case QUERIES -> limit(handler, queries, null);
-      case KEEP_ALIVES -> limit(handler, keepAlives, null);
+      case MUTATIONS -> limit(handler, Request::isReadOnly, mutations, commands);
+      // A flush affects the mounts of other trees too.
+      case FLUSHES ->
+          limit(
+              handler,
+              request -> request.isReadOnly() || request.scoped() != null,
+              queries,
+              flushes);
+      case QUERIES -> limit(handler, Request::isReadOnly, queries, null);
+      case KEEP_ALIVES -> limit(handler, Request::isReadOnly, keepAlives, null);
       case NONE -> handler;
     };
   }
 
-  private RequestHandler limit(RequestHandler handler, KeyQuota inFlight, @Nullable KeyRate rate) {
+  private RequestHandler limit(
+      RequestHandler handler,
+      Predicate<Request> isLimited,
+      KeyQuota inFlight,
+      @Nullable KeyRate rate) {
     return (request, responder) -> {
       KeyId key = request.key();
-      if (key == null || !request.isReadOnly()) {
+      if (key == null || !isLimited.test(request)) {
         handler.handle(request, responder);
         return;
       }
@@ -73,7 +84,12 @@ public final class ReadOnlyThrottle {
       } else {
         request.payload().close();
         responder.fail(
-            Errno.EAGAIN, "too many " + request.kind() + " requests of read-only keys; try again");
+            Errno.EAGAIN,
+            "too many "
+                + request.kind()
+                + " requests of "
+                + (request.isReadOnly() ? "read-only" : "scoped")
+                + " keys; try again");
       }
     };
   }

@@ -17,13 +17,15 @@ import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.NotLeaderException;
 import io.distfs.shared.transport.Request;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Lets only the key that opened a session use it. A session that was opened without a key, on the
- * leader's machine or below the feature level, is open to every key that may write: its mount needs
- * one after a failover. Local connections have no key and all rights. Thread-safe.
+ * leader's machine or below the feature level, is open to every key that may write and has no
+ * scope: its mount needs one after a failover. Local connections have no key and all rights.
+ * Thread-safe.
  */
 final class SessionOwners {
   /** Twice the number of sessions that can exist. */
@@ -62,10 +64,15 @@ final class SessionOwners {
       throw new NotLeaderException(raft.leader());
     }
     SessionIdentity identity = identity(session, request.kind());
-    if (identity != null
-        && (identity.key() == null ? request.isReadOnly() : !key.equals(identity.key()))) {
+    if (identity != null && !isOwner(request, identity)) {
       throw new FsException(Errno.ESTALE, "session " + session + " was not opened with this key");
     }
+  }
+
+  /** The state machine confines a command by its session, so both must have the same scope. */
+  private static boolean isOwner(Request request, SessionIdentity identity) {
+    return Objects.equals(request.scoped(), identity.scoped())
+        && (identity.key() == null ? !request.isReadOnly() : identity.key().equals(request.key()));
   }
 
   private @Nullable SessionIdentity identity(SessionId session, MessageKind kind) {

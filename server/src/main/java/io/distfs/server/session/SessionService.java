@@ -1,8 +1,10 @@
 package io.distfs.server.session;
 
 import io.distfs.rules.query.StateFacts;
+import io.distfs.rules.row.MetaStore;
 import io.distfs.rules.row.SessionState;
 import io.distfs.rules.row.SessionTerm;
+import io.distfs.server.access.ScopeChecks;
 import io.distfs.server.metadata.MetadataContext;
 import io.distfs.server.metadata.ReadGate;
 import io.distfs.shared.error.Errno;
@@ -29,6 +31,7 @@ public final class SessionService {
   private final ReadOnlySessions readOnly;
   private final SessionOwners owners;
   private final OrphanPositions positions;
+  private final ScopeChecks scopes;
   private final ReadGate keepAlives;
   private final LongSupplier nanoClock;
   private final int sessionMillis;
@@ -38,7 +41,9 @@ public final class SessionService {
       MetadataContext context,
       SessionWatch watch,
       ReadOnlySessions readOnly,
-      OrphanPositions positions) {
+      OrphanPositions positions,
+      ScopeChecks scopes) {
+    this.scopes = scopes;
     this.positions = positions;
     this.watch = watch;
     this.readOnly = readOnly;
@@ -57,7 +62,7 @@ public final class SessionService {
     owners.require(call.request(), session);
     enterKeepAlive(
         session,
-        (snapshot, _) -> call.reply(renew(message, new StateFacts(snapshot))),
+        (snapshot, _) -> call.reply(renew(call.request(), message, snapshot)),
         call.responder());
   }
 
@@ -66,7 +71,11 @@ public final class SessionService {
    *
    * @throws FsException ESTALE if it is over, EAGAIN if it is being given up
    */
-  public KeepAlive.Reply renew(KeepAlive message, StateFacts facts) {
+  public KeepAlive.Reply renew(Request request, KeepAlive message, MetaStore.Snapshot snapshot) {
+    return scopes.narrow(request, renew(message, new StateFacts(snapshot)), snapshot);
+  }
+
+  private KeepAlive.Reply renew(KeepAlive message, StateFacts facts) {
     SessionId session = message.session();
     SessionState row = facts.sessionState(session);
     if (row == null) {

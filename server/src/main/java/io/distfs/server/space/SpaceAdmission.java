@@ -13,6 +13,7 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.ByteRange;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.id.SnapshotIds;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Mutation;
@@ -132,7 +133,8 @@ public final class SpaceAdmission {
   }
 
   private boolean isFreeing(Mutation.Allocate allocate, Space space) {
-    if (allocate.offset() < 0
+    if (SnapshotIds.isVirtual(allocate.inode())
+        || allocate.offset() < 0
         || allocate.length() < 1
         || allocate.length() > Long.MAX_VALUE - allocate.offset()) {
       return false; // the state machine refuses it

@@ -7,17 +7,24 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.BlockEncoding;
 import io.distfs.shared.fs.BlockInfo;
+import io.distfs.shared.id.BlockId;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Objects;
 
 /** The frames {@code first <= n < end} of a compressed block: where they lie, and their data. */
-public record FrameRange(BlockInfo block, int first, int end) {
+public record FrameRange(BlockId block, BlockEncoding encoding, int first, int end) {
   /** The frames that hold a range of logical bytes. */
   public static FrameRange covering(BlockInfo block, int offset, int length) {
-    Objects.checkFromIndexSize(offset, length, block.encoding().logicalLength());
+    return covering(block.block(), block.encoding(), offset, length);
+  }
+
+  /** The same, for frames with this encoding. */
+  public static FrameRange covering(BlockId block, BlockEncoding encoding, int offset, int length) {
+    Objects.checkFromIndexSize(offset, length, encoding.logicalLength());
     return new FrameRange(
         block,
+        encoding,
         offset / BlockEncoding.FRAME_BYTES,
         Math.ceilDiv(offset + length, BlockEncoding.FRAME_BYTES));
   }
@@ -29,12 +36,22 @@ public record FrameRange(BlockInfo block, int first, int end) {
 
   /** Their offset in the stored bytes. */
   public int storedOffset() {
-    return block.encoding().frameOffset(first);
+    return encoding.frameOffset(first);
+  }
+
+  /** The encoding of a block that has only these frames. */
+  public BlockEncoding alone() {
+    int logicalEnd = Math.min(encoding.logicalLength(), end * BlockEncoding.FRAME_BYTES);
+    return new BlockEncoding(
+        encoding.codec(),
+        logicalEnd - logicalOffset(),
+        encoding.frameBytes().subList(first, end),
+        false);
   }
 
   /** Their stored length. */
   public int storedLength() {
-    return block.encoding().frameOffset(end) - storedOffset();
+    return encoding.frameOffset(end) - storedOffset();
   }
 
   /**
@@ -44,13 +61,13 @@ public record FrameRange(BlockInfo block, int first, int end) {
    * @throws FsException EIO for a damaged frame
    */
   public ByteBuffer[] decode(int offset, ByteBuffer... stored) {
-    BlockEncoding encoding = block.encoding();
+
     NativeCodecs.load();
     Decompressor decompressor =
         switch (encoding.codec()) {
           case ZSTD -> ZstdDecompressor.create();
           case LZ4 -> Lz4Decompressor.create();
-          case NONE -> throw new IllegalStateException("block " + block.block() + " has no frames");
+          case NONE -> throw new IllegalStateException("block " + block + " has no frames");
         };
     ByteBuffer[] data = new ByteBuffer[end - first];
     for (int index = first; index < end; index++) {
@@ -62,7 +79,7 @@ public record FrameRange(BlockInfo block, int first, int end) {
   }
 
   private ByteBuffer decodeFrame(Decompressor decompressor, byte[] frame, int index) {
-    int bytes = BlockEncoding.inputBytes(block.logicalLength(), index);
+    int bytes = BlockEncoding.inputBytes(encoding.logicalLength(), index);
     int body = frame.length - Integer.BYTES;
     byte[] plain = body == bytes ? frame : new byte[bytes];
     int decoded;
@@ -79,6 +96,6 @@ public record FrameRange(BlockInfo block, int first, int end) {
   }
 
   private String damaged(int index) {
-    return "frame " + index + " of compressed block " + block.block() + " is damaged";
+    return "frame " + index + " of compressed block " + block + " is damaged";
   }
 }

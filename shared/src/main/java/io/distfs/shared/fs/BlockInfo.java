@@ -13,6 +13,7 @@ import java.util.List;
  * @param servers which servers have forced it, 1..{@link #REPLICAS_MAX}, distinct. A moved block
  *     has none in the table, and in a file map those that read it for a client
  * @param replicasWanted how many there should be; more than {@code servers} means repair is due
+ * @param ticket internal: what a client with a scoped key presents to read it; otherwise empty
  */
 @Supported
 public record BlockInfo(
@@ -22,7 +23,8 @@ public record BlockInfo(
     List<ServerId> servers,
     int replicasWanted,
     BlockEncoding encoding,
-    Location location) {
+    Location location,
+    ByteString ticket) {
   /** Greatest number of replicas. */
   public static final int REPLICAS_MAX = 7;
 
@@ -51,6 +53,18 @@ public record BlockInfo(
     }
   }
 
+  /** Without a ticket. */
+  public BlockInfo(
+      BlockId block,
+      int length,
+      int checksum,
+      List<ServerId> servers,
+      int replicasWanted,
+      BlockEncoding encoding,
+      Location location) {
+    this(block, length, checksum, servers, replicasWanted, encoding, location, ByteString.EMPTY);
+  }
+
   /** A replicated block. */
   public BlockInfo(
       BlockId block,
@@ -77,18 +91,34 @@ public record BlockInfo(
 
   /** The same block on other servers. */
   public BlockInfo withServers(List<ServerId> holders, int wanted) {
-    return new BlockInfo(block, length, checksum, holders, wanted, encoding, location);
+    return new BlockInfo(block, length, checksum, holders, wanted, encoding, location, ticket);
   }
 
   /** The same stored bytes, described by this encoding. */
   public BlockInfo withEncoding(BlockEncoding described) {
-    return new BlockInfo(block, length, checksum, servers, replicasWanted, described, location);
+    return new BlockInfo(
+        block, length, checksum, servers, replicasWanted, described, location, ticket);
+  }
+
+  /** Internal: the same block, to be read with this ticket. */
+  public BlockInfo withTicket(ByteString given) {
+    return new BlockInfo(
+        block, length, checksum, servers, replicasWanted, encoding, location, given);
+  }
+
+  /**
+   * Internal: whether an extent of this block is all of it. The ticket of such an extent reads the
+   * block as it is stored. That of any other reads a <em>slice</em>: the extent's bytes, as if they
+   * were a plain block.
+   */
+  public boolean isCoveredBy(Extent extent) {
+    return extent.blockOffset() == 0 && extent.length() == logicalLength();
   }
 
   /** Internal: the same bytes in another form, on these servers. */
   public BlockInfo at(Location form, List<ServerId> holders) {
     return new BlockInfo(
-        block, length, checksum, holders, Math.max(1, holders.size()), encoding, form);
+        block, length, checksum, holders, Math.max(1, holders.size()), encoding, form, ticket);
   }
 
   /** As older clients see it: the servers that read a moved block pass for its holders. */

@@ -10,9 +10,15 @@ import java.util.List;
  * @param blocks each block the segments name, once
  * @param end first byte the answer does not speak of: the range's end, or less when the answer was
  *     cut at its limit and the caller asks on from there
+ * @param tickets for a scoped key, one for each extent; otherwise none. See {@link
+ *     BlockInfo#isCoveredBy}
  */
 public record FileMap(
-    Attributes attributes, List<Segment> segments, List<BlockInfo> blocks, long end) {
+    Attributes attributes,
+    List<Segment> segments,
+    List<BlockInfo> blocks,
+    long end,
+    List<ByteString> tickets) {
   /** Greatest number of segments in one answer. */
   public static final int SEGMENTS_MAX = 1024;
 
@@ -25,6 +31,16 @@ public record FileMap(
   public FileMap {
     segments = List.copyOf(segments);
     blocks = List.copyOf(blocks);
+    tickets = List.copyOf(tickets);
+    if (!tickets.isEmpty()
+        && tickets.size() != segments.stream().filter(Extent.class::isInstance).count()) {
+      throw new IllegalArgumentException(tickets.size() + " tickets for another number of extents");
+    }
+  }
+
+  /** Without tickets. */
+  public FileMap(Attributes attributes, List<Segment> segments, List<BlockInfo> blocks, long end) {
+    this(attributes, segments, blocks, end, List.of());
   }
 
   /** An estimate of its size on the heap, which exceeds its size on the wire. */
@@ -35,7 +51,10 @@ public record FileMap(
           SEGMENT_BYTES + (segment instanceof InlineSegment inline ? inline.data().length() : 0);
     }
     for (BlockInfo block : blocks) {
-      bytes += BLOCK_BYTES + FRAME_BYTES * block.encoding().frameBytes().size();
+      bytes +=
+          BLOCK_BYTES
+              + block.ticket().length()
+              + FRAME_BYTES * block.encoding().frameBytes().size();
       if (block.location() instanceof Location.Coded(Stripe stripe)) {
         bytes += SHARD_BYTES * stripe.members().size();
       } else if (block.location().isMoved()) {

@@ -28,6 +28,9 @@ public record SnapshotInfo(
   /** The most snapshots at a time, including those that are still being deleted. */
   public static final int COUNT_MAX = 16_384;
 
+  /** Scoped keys leave the last slots to schedules and administrators. */
+  public static final int SCOPED_COUNT_MAX = COUNT_MAX - 4096;
+
   /** The inode of {@code DIRECTORY/.snapshots/NAME}. */
   public InodeId root() {
     return SnapshotIds.of(number, directory);

@@ -5,6 +5,7 @@ import io.distfs.shared.wire.BytesCodec;
 import io.distfs.shared.wire.Decoding;
 import io.distfs.shared.wire.IdCodec;
 import io.distfs.shared.wire.LockCodec;
+import io.distfs.shared.wire.ScopeCodec;
 import io.distfs.shared.wire.WireReader;
 import io.distfs.shared.wire.WireWriter;
 import java.nio.ByteBuffer;
@@ -17,6 +18,7 @@ public final class InspectCodec {
   private static final int LOCKED_FILES = 2;
   private static final int ONE_FILE = 3;
   private static final int RECALL_DELEGATION = 4;
+  private static final int SESSIONS_WITH_SCOPES = 5;
 
   private InspectCodec() {}
 
@@ -24,7 +26,7 @@ public final class InspectCodec {
     WireWriter out = new WireWriter();
     switch (request) {
       case InspectRequest.Sessions sessions -> {
-        out.u8(SESSIONS);
+        out.u8(sessions.withScopes() ? SESSIONS_WITH_SCOPES : SESSIONS);
         out.u63("after", sessions.after().value());
       }
       case InspectRequest.LockedFiles files -> {
@@ -51,7 +53,8 @@ public final class InspectCodec {
   private static InspectRequest readRequest(WireReader in) {
     int tag = in.u8();
     return switch (tag) {
-      case SESSIONS -> new InspectRequest.Sessions(new SessionId(in.u63("after")));
+      case SESSIONS, SESSIONS_WITH_SCOPES ->
+          new InspectRequest.Sessions(new SessionId(in.u63("after")), tag == SESSIONS_WITH_SCOPES);
       case LOCKED_FILES -> new InspectRequest.LockedFiles(in.u63("after"));
       case RECALL_DELEGATION -> new InspectRequest.RecallDelegation(IdCodec.readInode(in));
       case ONE_FILE ->
@@ -62,12 +65,24 @@ public final class InspectCodec {
   }
 
   public static ByteBuffer encodeSessions(List<SessionInfo> page) {
-    return Decoding.encode(
-        page, (out, list) -> Fields.writeList(out, list, InspectCodec::writeSession));
+    WireWriter out = new WireWriter();
+    Fields.writeList(out, page, InspectCodec::writeSession);
+    if (page.stream().anyMatch(session -> session.scope() != null)) {
+      page.forEach(session -> Fields.writeOptional(out, session.scope(), ScopeCodec::write));
+    }
+    return out.toBuffer();
   }
 
   static List<SessionInfo> decodeSessions(ByteBuffer bytes) {
-    return Decoding.decode("sessions", bytes, in -> Fields.readList(in, InspectCodec::readSession));
+    return Decoding.decode("sessions", bytes, InspectCodec::readSessions);
+  }
+
+  private static List<SessionInfo> readSessions(WireReader in) {
+    List<SessionInfo> page = Fields.readList(in, InspectCodec::readSession);
+    if (in.remaining() > 0) {
+      page.replaceAll(session -> session.with(Fields.readOptional(in, ScopeCodec::readInfo)));
+    }
+    return page;
   }
 
   private static void writeSession(WireWriter out, SessionInfo session) {

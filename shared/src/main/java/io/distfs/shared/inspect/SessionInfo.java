@@ -1,5 +1,6 @@
 package io.distfs.shared.inspect;
 
+import io.distfs.shared.message.ScopeInfo;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +18,24 @@ public record SessionInfo(
     long lastSeenMillis,
     long locks,
     @Nullable MountReport report,
-    Traffic perSecond) {
+    Traffic perSecond,
+    @Nullable ScopeInfo scope) {
+
+  /** Of a session without a scope. */
+  public SessionInfo(
+      Holder holder,
+      State state,
+      long lastSeenMillis,
+      long locks,
+      @Nullable MountReport report,
+      Traffic perSecond) {
+    this(holder, state, lastSeenMillis, locks, report, perSecond, null);
+  }
+
+  SessionInfo with(@Nullable ScopeInfo known) {
+    return new SessionInfo(holder, state, lastSeenMillis, locks, report, perSecond, known);
+  }
+
   /** The names are on the wire. */
   public enum State {
     ACTIVE,
@@ -41,6 +59,7 @@ public record SessionInfo(
     json.put("openFiles", report == null ? null : report.openFiles());
     json.put("locks", locks);
     json.put("dirtyBytes", report == null ? null : report.dirtyBytes());
+    json.put("scope", ScopeText.json(scope));
     if (report != null) {
       perSecond.putRates(json);
     }

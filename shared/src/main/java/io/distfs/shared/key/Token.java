@@ -16,8 +16,10 @@ import java.util.List;
  * @param number by which the cluster knows it
  * @param secret 16 random bytes
  * @param servers where to go, at most three
+ * @param isScoped whether its keys get a {@link Scope}; clients that know none reject its text
  */
-public record Token(Role role, int number, ByteString secret, List<Server> servers) {
+public record Token(
+    Role role, int number, ByteString secret, List<Server> servers, boolean isScoped) {
   /** Length of the secret. */
   public static final int SECRET_BYTES = 16;
 
@@ -31,6 +33,11 @@ public record Token(Role role, int number, ByteString secret, List<Server> serve
       throw new IllegalArgumentException(
           "token with a secret of " + secret + " and " + servers.size() + " servers");
     }
+  }
+
+  /** Without a scope. */
+  public Token(Role role, int number, ByteString secret, List<Server> servers) {
+    this(role, number, secret, servers, false);
   }
 
   /** What the holder of a token may have his machine be. */

@@ -27,8 +27,8 @@ public final class TokenInput {
   /** Enough for a mail with its headers. */
   private static final int BYTES_MAX = 64 << 10;
 
-  /** The version and the high byte of the number encode as "AQ"; the secret follows. */
-  private static final Pattern TOKEN = Pattern.compile("(?i:distfs-(mount|server)-)AQ[\\w-]{8}");
+  /** The version and the high byte of the number encode as "AQ", or "Ag" with a scope. */
+  private static final Pattern TOKEN = Pattern.compile("(?i:distfs-(mount|server)-)A[Qg][\\w-]{8}");
 
   private TokenInput() {}
 

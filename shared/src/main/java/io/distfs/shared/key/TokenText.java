@@ -27,6 +27,7 @@ import java.util.zip.CRC32C;
 final class TokenText {
   private static final String PREFIX = "distfs-";
   private static final int VERSION = 1;
+  private static final int VERSION_SCOPED = 2;
   private static final int BYTES_MAX = 1024;
   private static final int HOST_BYTES_MAX = 255;
 
@@ -34,7 +35,10 @@ final class TokenText {
 
   static String of(Token token) {
     ByteBuffer bytes = ByteBuffer.allocate(BYTES_MAX);
-    bytes.put((byte) VERSION).putInt(token.number()).put(token.secret().asBuffer());
+    bytes
+        .put((byte) (token.isScoped() ? VERSION_SCOPED : VERSION))
+        .putInt(token.number())
+        .put(token.secret().asBuffer());
     bytes.put((byte) token.servers().size());
     for (Token.Server server : token.servers()) {
       byte[] host = server.address().host().getBytes(StandardCharsets.UTF_8);
@@ -63,7 +67,7 @@ final class TokenText {
 
   private static Token read(Token.Role role, ByteBuffer bytes) {
     int version = bytes.get();
-    if (version != VERSION) {
+    if (version != VERSION && version != VERSION_SCOPED) {
       throw refused(
           "this token is mistyped, or of a newer version of DistFS than the one on this machine");
     }
@@ -84,7 +88,7 @@ final class TokenText {
     if (bytes.getInt() != sum || servers.size() != count) {
       throw refused("this token is mistyped: copy it as a whole");
     }
-    return new Token(role, number, secret, servers);
+    return new Token(role, number, secret, servers, version == VERSION_SCOPED);
   }
 
   private static ByteString take(ByteBuffer bytes, int count) {

@@ -4,6 +4,7 @@ import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.key.KeyId;
+import io.distfs.shared.key.Scope;
 import io.distfs.shared.key.Token;
 
 /** A change of whose keys count, and of the tokens that let new ones in. Immutable. */
@@ -21,6 +22,18 @@ public sealed interface AccessChange {
    */
   record MakeToken(ByteString secretSha256, Token.Role role, long seconds, int uses)
       implements AccessChange {}
+
+  /**
+   * As {@link MakeToken}, for keys with a scope. ESTALE if its root is removed, ENOTDIR, EROFS in a
+   * snapshot, EPERM in the trash, EBUSY until {@link Mutation.IndexLinks} is done.
+   *
+   * @param ticketSecret random bytes; those of the first such token sign all tickets
+   */
+  record MakeScopedToken(MakeToken token, Scope scope, ByteString ticketSecret)
+      implements AccessChange {
+    /** Length of the secret. */
+    public static final int SECRET_BYTES = 32;
+  }
 
   /** Ends a token for good. None; ENOENT. */
   record RevokeToken(int number) implements AccessChange {}

@@ -2,7 +2,10 @@ package io.distfs.shared.message;
 
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.key.Token;
+import java.util.Collections;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** Answers to an {@link AdminRequest}. Immutable. */
 public sealed interface AdminAnswer {
@@ -50,6 +53,16 @@ public sealed interface AdminAnswer {
 
     public Audit {
       entries = List.copyOf(entries);
+    }
+  }
+
+  /** Some scopes, by the number of their key or token; none behind the last. */
+  record Scopes(SortedMap<Integer, ScopeInfo> scopes) implements AdminAnswer {
+    /** What fits into a message, whatever the paths are. */
+    public static final int COUNT_MAX = 256;
+
+    public Scopes {
+      scopes = Collections.unmodifiableSortedMap(new TreeMap<>(scopes));
     }
   }
 

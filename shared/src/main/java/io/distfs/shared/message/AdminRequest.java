@@ -1,7 +1,9 @@
 package io.distfs.shared.message;
 
 import io.distfs.shared.key.KeyId;
+import io.distfs.shared.key.Scope;
 import io.distfs.shared.key.Token;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What root asks of keys and tokens, over the admin socket of any server; the answer is an {@link
@@ -14,7 +16,19 @@ public sealed interface AdminRequest {
    * @param seconds how long it is good for
    * @param uses how many machines may come in by it, or {@link IssuedToken#ANY_NUMBER}
    */
-  record MakeToken(Token.Role role, long seconds, int uses) implements AdminRequest {}
+  record MakeToken(Token.Role role, long seconds, int uses, @Nullable Scope scope)
+      implements AdminRequest {
+    /** Without a scope, as every server understands it. */
+    public MakeToken(Token.Role role, long seconds, int uses) {
+      this(role, seconds, uses, null);
+    }
+  }
+
+  /**
+   * The scopes of the tokens or keys with greater numbers: {@link AdminAnswer.Scopes}. Apart from
+   * their lists, which older commands must go on reading.
+   */
+  record ListScopes(boolean ofTokens, int after) implements AdminRequest {}
 
   /** Ends a token for good. {@link AdminAnswer.Done}. */
   record RevokeToken(int number) implements AdminRequest {}

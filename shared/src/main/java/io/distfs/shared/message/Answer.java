@@ -9,6 +9,7 @@ import io.distfs.shared.fs.FileMap;
 import io.distfs.shared.fs.FilesystemStatistics;
 import io.distfs.shared.fs.SnapshotInfo;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.key.Scope;
 import io.distfs.shared.setting.EffectiveSettings;
 import io.distfs.shared.setting.Quota;
 import io.distfs.shared.setting.QuotaStatus;
@@ -217,6 +218,9 @@ public sealed interface Answer {
       entries = List.copyOf(entries);
     }
   }
+
+  /** The response to {@link Query.GetScope}. */
+  record KeyScope(Scope scope) implements Answer {}
 
   /** Space and inodes. */
   record Statistics(FilesystemStatistics statistics) implements Answer {}

@@ -12,8 +12,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param servers those that other machines can reach
  * @param place what it is from now on; null for a machine that mounts
+ * @param warning for the user, if the key was registered before and the token has not changed its
+ *     rights
  */
-public record EnrolReply(ClusterId cluster, List<KeyedServer> servers, @Nullable Place place) {
+public record EnrolReply(
+    ClusterId cluster, List<KeyedServer> servers, @Nullable Place place, @Nullable String warning) {
+  /** Without a warning. */
+  public EnrolReply(ClusterId cluster, List<KeyedServer> servers, @Nullable Place place) {
+    this(cluster, servers, place, null);
+  }
+
   /** Of a machine that mounts. */
   public EnrolReply(ClusterId cluster, List<KeyedServer> servers) {
     this(cluster, servers, null);

@@ -287,6 +287,7 @@ public record Footprint(
           AccessChange.RemoveKey _ ->
           MutationKind.ACCESS;
       case AccessChange.SponsorMount _ -> MutationKind.SPONSOR_KEY;
+      case AccessChange.MakeScopedToken _ -> MutationKind.SCOPED_TOKEN;
     };
   }
 

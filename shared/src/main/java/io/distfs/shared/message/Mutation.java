@@ -18,6 +18,7 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.key.KeyId;
+import io.distfs.shared.key.Scope;
 import io.distfs.shared.setting.Setting;
 import io.distfs.shared.setting.SettingsOwner;
 import java.util.Collections;
@@ -355,8 +356,15 @@ public sealed interface Mutation {
    * nonce again gives the same session.
    *
    * @param client who it is, for people: host and mount point
+   * @param scope what the client takes its key's scope to be. The leader refuses any other with
+   *     EACCES, and does not log it
    */
-  record OpenSession(UUID nonce, ByteString client) implements Mutation {}
+  record OpenSession(UUID nonce, ByteString client, @Nullable Scope scope) implements Mutation {
+    /** As every server understands it. */
+    public OpenSession(UUID nonce, ByteString client) {
+      this(nonce, client, null);
+    }
+  }
 
   /** In the log in place of an opening that came with a key: no other key may use the session. */
   record OpenBoundSession(OpenSession open, KeyId key) implements Mutation {}
@@ -442,11 +450,16 @@ public sealed interface Mutation {
   record ReadOnly() implements Mutation {}
 
   /**
-   * As {@link ReadOnly}, where the audit log must say what was refused.
+   * As {@link NoRoom}, in place of a command, or of a part of one, that its key does not permit.
    *
-   * @param refused one that {@link #takes} names; it is never carried out
+   * @param refused for the audit log, if {@link #takes} names it; it is never carried out
    */
-  record Denied(Errno errno, Mutation refused) implements Mutation {
+  record Denied(Errno errno, @Nullable Mutation refused) implements Mutation {
+    /** In place of that mutation. */
+    public static Denied of(Errno errno, Mutation mutation) {
+      return new Denied(errno, takes(mutation) ? mutation : null);
+    }
+
     /** Whether this is a mutation of a session that the audit log records. */
     public static boolean takes(Mutation mutation) {
       return switch (mutation) {

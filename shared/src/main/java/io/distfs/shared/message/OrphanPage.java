@@ -1,6 +1,7 @@
 package io.distfs.shared.message;
 
 import io.distfs.shared.id.InodeId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -25,6 +26,20 @@ public record OrphanPage(long after, long upTo, long reported, List<Run> runs) {
 
   public OrphanPage {
     runs = List.copyOf(runs);
+  }
+
+  /** These inodes as runs, in the same order. */
+  public static List<Run> runsOf(List<InodeId> inodes) {
+    List<Run> runs = new ArrayList<>();
+    for (InodeId inode : inodes) {
+      Run last = runs.isEmpty() ? null : runs.getLast();
+      if (last != null && last.first.value() + last.count == inode.value()) {
+        runs.set(runs.size() - 1, new Run(last.first, last.count + 1));
+      } else {
+        runs.add(new Run(inode, 1));
+      }
+    }
+    return runs;
   }
 
   /** Those of all runs. */

@@ -253,6 +253,9 @@ public sealed interface Query {
    */
   record ChangedDirectories(InodeId older, InodeId newer, ByteString position) implements Query {}
 
+  /** The scope of the sender's key: {@link Answer.KeyScope}. ENODATA if it has none. */
+  record GetScope() implements Query {}
+
   /** statfs: answer {@link Answer.Statistics}. */
   record StatFilesystem() implements Query {}
 

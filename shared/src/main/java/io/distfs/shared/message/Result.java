@@ -1,6 +1,7 @@
 package io.distfs.shared.message;
 
 import io.distfs.shared.fs.Attributes;
+import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import java.util.List;
@@ -58,7 +59,12 @@ public sealed interface Result {
   record SessionOpened(SessionId session) implements Result {}
 
   /** Ids {@code first} to {@code first + count - 1}. */
-  record Granted(long first, int count) implements Result {}
+  record Granted(long first, int count, ByteString ticket) implements Result {
+    /** As the state machine gives it. The leader adds a ticket to the block IDs of a scoped key. */
+    public Granted(long first, int count) {
+      this(first, count, ByteString.EMPTY);
+    }
+  }
 
   /** How many orphans are gone, and whether more could go at once. */
   record Collected(int inodes, boolean more) implements Result {}

@@ -8,6 +8,9 @@ import java.util.TreeMap;
 
 /** The settings of an inode: its own, and those that it inherits. Defaults are absent. */
 public record EffectiveSettings(Map<Setting, Value> values) {
+  /** In place of a directory above the tree of a scoped key. */
+  public static final InodeId ABOVE_TREE = new InodeId(0);
+
   /** Everything is off. */
   public static final EffectiveSettings DEFAULTS = new EffectiveSettings(Map.of());
 

@@ -5,6 +5,7 @@ import io.distfs.shared.message.Introduction;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,10 +13,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param identity what the HELLO says of this server
  * @param introducer what else it says
- * @param handlers who takes which kind; a kind without one is answered EOPNOTSUPP
+ * @param handlers who takes which kind; a kind without one is answered EOPNOTSUPP. Each is put
+ *     behind an {@link Authorizer}
+ * @param onDenied counts the refusals of that
  */
 public record Reception(
-    Identity identity, Introducer introducer, Map<MessageKind, RequestHandler> handlers) {
+    Identity identity,
+    Introducer introducer,
+    Map<MessageKind, RequestHandler> handlers,
+    Consumer<MessageKind> onDenied) {
   /** Says what there is to say of this server when somebody connects. Must not block. */
   @FunctionalInterface
   public interface Introducer {
@@ -30,8 +36,14 @@ public record Reception(
 
   public Reception {
     Map<MessageKind, RequestHandler> fixed = new EnumMap<>(MessageKind.class);
-    fixed.putAll(handlers);
+    handlers.forEach((kind, handler) -> fixed.put(kind, new Authorizer(kind, handler, onDenied)));
     handlers = Collections.unmodifiableMap(fixed);
+  }
+
+  /** One that counts no refusals. */
+  public Reception(
+      Identity identity, Introducer introducer, Map<MessageKind, RequestHandler> handlers) {
+    this(identity, introducer, handlers, _ -> {});
   }
 
   /** One that says no more than who the server is. */

@@ -5,6 +5,7 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.key.KeyHolder;
 import io.distfs.shared.key.KeyId;
+import io.distfs.shared.key.ScopedKey;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,11 @@ public record Request(
   /** Whether the sender's key is read-only. */
   public boolean isReadOnly() {
     return holder != null && holder.readOnly();
+  }
+
+  /** The sender's key if it has a scope; otherwise null. */
+  public @Nullable ScopedKey scoped() {
+    return holder == null ? null : holder.scoped();
   }
 
   /**

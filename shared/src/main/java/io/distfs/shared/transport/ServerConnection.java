@@ -225,11 +225,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
             remote == null ? null : remote.key(),
             remote == null ? null : remote.holder(),
             peer != null && peer.identity().role() == Identity.Role.SERVER);
-    if (request.isReadOnly() && !kind.permitsReadOnlyKeys()) {
-      payload.close();
-      responder.fail(Errno.EROFS, kind + " is refused: this machine's key is read-only");
-      return;
-    }
+
     ErrorResponses.guard(kind, responder, () -> handler.handle(request, responder));
   }
 

@@ -39,6 +39,20 @@ public final class TokenCall {
   }
 
   /**
+   * Shows a token with a key that is registered already, so that the cluster compares their rights.
+   * The token's own addresses may be outdated.
+   *
+   * @throws FsException as {@link #show}
+   */
+  public static EnrolReply showAgain(ClientTls tls, List<HostPort> servers, EnrolRequest request) {
+    return firstResponse(
+        tls,
+        ServerTrust.own(),
+        servers,
+        (rpc, server) -> rpc.ask(server, ClusterRpcs.ENROLL, request, ASK_LIMIT));
+  }
+
+  /**
    * The cluster that issued a token, without using the token.
    *
    * @throws FsException EHOSTDOWN if none of its servers responds
@@ -60,13 +74,24 @@ public final class TokenCall {
       ServerTrust trust,
       Token token,
       BiFunction<NettyRpcClient, HostPort, T> request) {
-    List<String> silent = new ArrayList<>();
     Predicate<KeyId> isNamed = key -> token.servers().stream().anyMatch(server -> server.has(key));
-    try (NettyRpcClient rpc =
-        new NettyRpcClient(Identity.tool(), trust, null, new ClientTls(own, isNamed))) {
-      for (Token.Server server : token.servers()) {
+    return firstResponse(
+        new ClientTls(own, isNamed),
+        trust,
+        token.servers().stream().map(Token.Server::address).toList(),
+        request);
+  }
+
+  private static <T> T firstResponse(
+      ClientTls tls,
+      ServerTrust trust,
+      List<HostPort> servers,
+      BiFunction<NettyRpcClient, HostPort, T> request) {
+    List<String> silent = new ArrayList<>();
+    try (NettyRpcClient rpc = new NettyRpcClient(Identity.tool(), trust, null, tls)) {
+      for (HostPort server : servers) {
         try {
-          return request.apply(rpc, server.address());
+          return request.apply(rpc, server);
         } catch (FsException e) {
           if (!isOfOneServer(e.errno())) {
             throw e; // by the whole cluster

@@ -14,6 +14,7 @@ final class AccessCodec {
   private static final int ADD_MOUNT = 5;
   private static final int REMOVE_KEY = 6;
   private static final int SPONSOR_MOUNT = 7;
+  private static final int MAKE_SCOPED_TOKEN = 8;
 
   private AccessCodec() {}
 
@@ -21,10 +22,13 @@ final class AccessCodec {
     switch (change) {
       case AccessChange.MakeToken make -> {
         writer.u8(MAKE_TOKEN);
-        writeHash(writer, make.secretSha256());
-        writer.u8(make.role().number());
-        writer.u63("seconds", make.seconds());
-        writer.u31("uses", make.uses(), Integer.MAX_VALUE);
+        writeToken(writer, make);
+      }
+      case AccessChange.MakeScopedToken make -> {
+        writer.u8(MAKE_SCOPED_TOKEN);
+        writeToken(writer, make.token());
+        ScopeCodec.write(writer, make.scope());
+        writer.raw(make.ticketSecret().asBuffer());
       }
       case AccessChange.RevokeToken revoke -> {
         writer.u8(REVOKE_TOKEN);
@@ -62,12 +66,12 @@ final class AccessCodec {
   static AccessChange readChange(WireReader reader) {
     int tag = reader.u8();
     return switch (tag) {
-      case MAKE_TOKEN ->
-          new AccessChange.MakeToken(
-              readHash(reader),
-              readRole(reader),
-              reader.u63("seconds"),
-              reader.u31("uses", Integer.MAX_VALUE));
+      case MAKE_TOKEN -> readToken(reader);
+      case MAKE_SCOPED_TOKEN ->
+          new AccessChange.MakeScopedToken(
+              readToken(reader),
+              ScopeCodec.read(reader),
+              ByteString.wrap(reader.raw(AccessChange.MakeScopedToken.SECRET_BYTES)));
       case REVOKE_TOKEN -> new AccessChange.RevokeToken(reader.i32());
       case ENROLL ->
           new AccessChange.Enroll(
@@ -80,6 +84,21 @@ final class AccessCodec {
       case REMOVE_KEY -> new AccessChange.RemoveKey(readKey(reader));
       default -> throw reader.unknown("change of keys", tag);
     };
+  }
+
+  private static void writeToken(WireWriter writer, AccessChange.MakeToken make) {
+    writeHash(writer, make.secretSha256());
+    writer.u8(make.role().number());
+    writer.u63("seconds", make.seconds());
+    writer.u31("uses", make.uses(), Integer.MAX_VALUE);
+  }
+
+  private static AccessChange.MakeToken readToken(WireReader reader) {
+    return new AccessChange.MakeToken(
+        readHash(reader),
+        readRole(reader),
+        reader.u63("seconds"),
+        reader.u31("uses", Integer.MAX_VALUE));
   }
 
   /** As servers say it, too. */

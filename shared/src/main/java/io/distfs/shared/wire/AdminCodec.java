@@ -9,8 +9,11 @@ import io.distfs.shared.message.AdminAnswer;
 import io.distfs.shared.message.AdminRequest;
 import io.distfs.shared.message.IssuedToken;
 import io.distfs.shared.message.KnownKey;
+import io.distfs.shared.message.ScopeInfo;
 import java.nio.ByteBuffer;
 import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** Bytes of what root asks of keys and tokens, and of the answers. Stateless. */
 public final class AdminCodec {
@@ -23,6 +26,8 @@ public final class AdminCodec {
   private static final int CHANGE_MEMBERS = 7;
   private static final int ADD_SERVER = 8;
   private static final int LIST_AUDIT = 9;
+  private static final int MAKE_SCOPED_TOKEN = 10;
+  private static final int LIST_SCOPES = 11;
 
   private static final int DONE = 1;
   private static final int NEW_TOKEN = 2;
@@ -30,6 +35,7 @@ public final class AdminCodec {
   private static final int KEYS = 4;
   private static final int ENROLLED = 5;
   private static final int AUDIT = 6;
+  private static final int SCOPES = 7;
 
   private static final int REMOVED = 0;
   private static final int SERVER = 1;
@@ -75,10 +81,18 @@ public final class AdminCodec {
   private static void write(WireWriter writer, AdminRequest request) {
     switch (request) {
       case AdminRequest.MakeToken make -> {
-        writer.u8(MAKE_TOKEN);
+        writer.u8(make.scope() == null ? MAKE_TOKEN : MAKE_SCOPED_TOKEN);
         writer.u8(make.role().number());
         writer.u63("seconds", make.seconds());
         writer.u31("uses", make.uses(), IssuedToken.ANY_NUMBER);
+        if (make.scope() != null) {
+          ScopeCodec.write(writer, make.scope());
+        }
+      }
+      case AdminRequest.ListScopes list -> {
+        writer.u8(LIST_SCOPES);
+        writer.flag(list.ofTokens());
+        writer.i32(list.after());
       }
       case AdminRequest.RevokeToken revoke -> {
         writer.u8(REVOKE_TOKEN);
@@ -118,11 +132,13 @@ public final class AdminCodec {
   private static AdminRequest read(WireReader reader) {
     int tag = reader.u8();
     return switch (tag) {
-      case MAKE_TOKEN ->
+      case MAKE_TOKEN, MAKE_SCOPED_TOKEN ->
           new AdminRequest.MakeToken(
               AccessCodec.readRole(reader),
               reader.u63("seconds"),
-              reader.u31("uses", IssuedToken.ANY_NUMBER));
+              reader.u31("uses", IssuedToken.ANY_NUMBER),
+              tag == MAKE_TOKEN ? null : ScopeCodec.read(reader));
+      case LIST_SCOPES -> new AdminRequest.ListScopes(reader.flag("of tokens"), reader.i32());
       case REVOKE_TOKEN -> new AdminRequest.RevokeToken(reader.i32());
       case LIST_TOKENS -> new AdminRequest.ListTokens();
       case LIST_KEYS -> new AdminRequest.ListKeys(reader.i32());
@@ -156,6 +172,16 @@ public final class AdminCodec {
         writer.count16("keys", list.keys().size(), AdminAnswer.Keys.COUNT_MAX);
         Decoding.writeAll(writer, list.keys(), AdminCodec::write);
       }
+      case AdminAnswer.Scopes page -> {
+        writer.u8(SCOPES);
+        writer.count16("scopes", page.scopes().size(), AdminAnswer.Scopes.COUNT_MAX);
+        page.scopes()
+            .forEach(
+                (number, info) -> {
+                  writer.i32(number);
+                  ScopeCodec.write(writer, info);
+                });
+      }
       case AdminAnswer.Audit page -> {
         writer.u8(AUDIT);
         AuditCodec.write(writer, page);
@@ -186,9 +212,20 @@ public final class AdminCodec {
                   reader.count16("keys", AdminAnswer.Keys.COUNT_MAX, KEY_BYTES_MIN),
                   AdminCodec::readKey));
       case AUDIT -> AuditCodec.readPage(reader);
+      case SCOPES -> readScopes(reader);
       case ENROLLED -> new AdminAnswer.Enrolled(EnrolCodec.readReply(reader));
       default -> throw reader.unknown("answer", tag);
     };
+  }
+
+  private static AdminAnswer.Scopes readScopes(WireReader reader) {
+    SortedMap<Integer, ScopeInfo> scopes = new TreeMap<>();
+    for (int left = reader.count16("scopes", AdminAnswer.Scopes.COUNT_MAX, Integer.BYTES);
+        left > 0;
+        left--) {
+      scopes.put(reader.i32(), ScopeCodec.readInfo(reader));
+    }
+    return new AdminAnswer.Scopes(scopes);
   }
 
   private static Token readNewToken(WireReader reader) {

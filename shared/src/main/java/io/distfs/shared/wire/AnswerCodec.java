@@ -1,5 +1,7 @@
 package io.distfs.shared.wire;
 
+import io.distfs.shared.fs.FileMap;
+import io.distfs.shared.key.Scope;
 import io.distfs.shared.message.Answer;
 import java.nio.ByteBuffer;
 
@@ -28,6 +30,9 @@ public final class AnswerCodec {
   private static final int ROOM = 13;
   private static final int LISTINGS = 17;
   private static final int MAPS = 70;
+  private static final int MAP_WITH_TICKETS = 90;
+  private static final int MAPS_WITH_TICKETS = 91;
+  private static final int KEY_SCOPE = 92;
 
   private AnswerCodec() {}
 
@@ -61,8 +66,14 @@ public final class AnswerCodec {
       case Answer.LostFiles lost -> LostFilesCodec.write(writer, lost);
       case Answer.Changed changed -> TreeCodec.write(writer, changed);
       case Answer.Names names -> AnswerFields.write(writer, names);
-      case Answer.Maps maps -> AnswerFields.write(writer, maps);
-      case Answer.Map map -> FileMapCodec.write(writer, map.map());
+      case Answer.Maps maps ->
+          AnswerFields.write(
+              writer,
+              maps,
+              hasTickets(maps) ? FileMapCodec::writeWithTickets : FileMapCodec::write);
+      case Answer.Map(FileMap map) when map.tickets().isEmpty() -> FileMapCodec.write(writer, map);
+      case Answer.Map(FileMap map) -> FileMapCodec.writeWithTickets(writer, map);
+      case Answer.KeyScope(Scope scope) -> ScopeCodec.write(writer, scope);
       case Answer.Savings saved -> {
         writer.i64(saved.compressionBytes());
         writer.i64(saved.dedupBytes());
@@ -97,7 +108,10 @@ public final class AnswerCodec {
       case LOST_FILES -> LostFilesCodec.read(reader);
       case CHANGED -> TreeCodec.readChanged(reader);
       case NAMES -> AnswerFields.readNames(reader);
-      case MAPS -> AnswerFields.readMaps(reader);
+      case MAPS -> AnswerFields.readMaps(reader, FileMapCodec::read);
+      case MAPS_WITH_TICKETS -> AnswerFields.readMaps(reader, FileMapCodec::readWithTickets);
+      case MAP_WITH_TICKETS -> new Answer.Map(FileMapCodec.readWithTickets(reader));
+      case KEY_SCOPE -> new Answer.KeyScope(ScopeCodec.read(reader));
       case MAP -> new Answer.Map(FileMapCodec.read(reader));
       case SAVINGS -> new Answer.Savings(reader.i64(), reader.i64(), reader.i64());
       case ROOM, ROOM_WITH_SETTINGS ->
@@ -127,8 +141,9 @@ public final class AnswerCodec {
       case Answer.LostFiles _ -> LOST_FILES;
       case Answer.Changed _ -> CHANGED;
       case Answer.Names _ -> NAMES;
-      case Answer.Maps _ -> MAPS;
-      case Answer.Map _ -> MAP;
+      case Answer.Maps maps -> hasTickets(maps) ? MAPS_WITH_TICKETS : MAPS;
+      case Answer.Map(FileMap map) -> map.tickets().isEmpty() ? MAP : MAP_WITH_TICKETS;
+      case Answer.KeyScope _ -> KEY_SCOPE;
       case Answer.Room room -> room.hasSettings() ? ROOM_WITH_SETTINGS : ROOM;
       case Answer.Savings _ -> SAVINGS;
       case Answer.Statistics _ -> STATISTICS;
@@ -139,5 +154,9 @@ public final class AnswerCodec {
       case Answer.Snapshots _ -> SNAPSHOTS;
       case Answer.Lock _ -> LOCK;
     };
+  }
+
+  private static boolean hasTickets(Answer.Maps all) {
+    return all.maps().stream().anyMatch(map -> !map.tickets().isEmpty());
   }
 }

@@ -3,12 +3,15 @@ package io.distfs.shared.wire;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.ByteString;
+import io.distfs.shared.fs.FileMap;
 import io.distfs.shared.fs.FilesystemStatistics;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Query;
 import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 
 /** Bytes of the fields of answers, behind their tag. Stateless. */
 final class AnswerFields {
@@ -53,14 +56,14 @@ final class AnswerFields {
     return new Answer.Listings(Decoding.readAll(reader, count, AnswerFields::readListing));
   }
 
-  static void write(WireWriter writer, Answer.Maps maps) {
+  static void write(WireWriter writer, Answer.Maps maps, BiConsumer<WireWriter, FileMap> element) {
     writer.count16("maps", maps.maps().size(), Query.PAGE_MAX);
-    Decoding.writeAll(writer, maps.maps(), FileMapCodec::write);
+    Decoding.writeAll(writer, maps.maps(), element);
   }
 
-  static Answer.Maps readMaps(WireReader reader) {
+  static Answer.Maps readMaps(WireReader reader, Function<WireReader, FileMap> element) {
     int count = reader.count16("maps", Query.PAGE_MAX, AttributesCodec.BYTES);
-    return new Answer.Maps(Decoding.readAll(reader, count, FileMapCodec::read));
+    return new Answer.Maps(Decoding.readAll(reader, count, element));
   }
 
   static void write(WireWriter writer, Answer.Names names) {

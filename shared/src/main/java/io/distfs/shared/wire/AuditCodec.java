@@ -15,13 +15,16 @@ final class AuditCodec {
 
   static void write(WireWriter writer, Mutation.Denied denied) {
     ErrnoCodec.write(writer, denied.errno());
-    MutationCodec.write(writer, denied.refused());
+    writer.flag(denied.refused() != null);
+    if (denied.refused() != null) {
+      MutationCodec.write(writer, denied.refused());
+    }
   }
 
   static Mutation.Denied readDenied(WireReader reader) {
     Errno errno = ErrnoCodec.read(reader);
-    Mutation refused = MutationCodec.readPart(reader);
-    if (errno == Errno.OK || !Mutation.Denied.takes(refused)) {
+    Mutation refused = reader.flag("is audited") ? MutationCodec.readRefused(reader) : null;
+    if (errno == Errno.OK || (refused != null && !Mutation.Denied.takes(refused))) {
       throw reader.invalid("want an error and an audited mutation", null);
     }
     return new Mutation.Denied(errno, refused);

@@ -96,12 +96,18 @@ public final class BlockCodec {
 
   /** A read as a message. */
   public static ByteBuffer encodeRead(BlockRead read) {
-    return Decoding.encode(read, BlockCodec::writeRead);
+    return Decoding.encode(
+        read,
+        (writer, range) -> {
+          writeRead(writer, range);
+          writeTickets(writer, List.of(range));
+        });
   }
 
   /** The read of a message. */
   public static BlockRead decodeRead(ByteBuffer bytes) {
-    return Decoding.decode("block read", bytes, BlockCodec::readRead);
+    return Decoding.decode(
+        "block read", bytes, reader -> readTickets(reader, List.of(readRead(reader))).getFirst());
   }
 
   /** The reply to a read as a message. */
@@ -203,6 +209,29 @@ public final class BlockCodec {
     } catch (IllegalArgumentException e) {
       throw reader.invalid("want a range of a block", e);
     }
+  }
+
+  /** At the end of a request: one for each range, or nothing if there are none. */
+  static void writeTickets(WireWriter writer, List<BlockRead> ranges) {
+    if (ranges.stream().anyMatch(range -> range.ticket().length() > 0)) {
+      ranges.forEach(range -> ScopeCodec.writeTicket(writer, range.ticket()));
+    }
+  }
+
+  static List<BlockRead> readTickets(WireReader reader, List<BlockRead> ranges) {
+    if (reader.remaining() == 0) {
+      return ranges;
+    }
+    List<BlockRead> ticketed = new ArrayList<>(ranges.size());
+    for (BlockRead range : ranges) {
+      ticketed.add(
+          new BlockRead(
+              range.block(), range.offset(), range.length(), ScopeCodec.readTicket(reader)));
+    }
+    if (ticketed.equals(ranges)) {
+      throw reader.invalid("want a ticket, or the end", null);
+    }
+    return ticketed;
   }
 
   static void writeReadReply(WireWriter writer, BlockRead.Reply reply) {

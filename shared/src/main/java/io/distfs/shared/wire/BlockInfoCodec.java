@@ -39,7 +39,8 @@ public final class BlockInfoCodec {
     }
   }
 
-  static void writeEncoding(WireWriter writer, BlockEncoding encoding) {
+  /** Writes how a block's stored bytes represent data. */
+  public static void writeEncoding(WireWriter writer, BlockEncoding encoding) {
     writer.u8(encoding.codec().number());
     writer.i32(encoding.logicalLength());
     writer.count8("frames", encoding.frameBytes().size(), BlockEncoding.FRAMES_MAX);
@@ -47,7 +48,8 @@ public final class BlockInfoCodec {
     writer.flag(encoding.dedup());
   }
 
-  static BlockEncoding readEncoding(WireReader reader) {
+  /** Reads an encoding. */
+  public static BlockEncoding readEncoding(WireReader reader) {
     try {
       BlockEncoding.Codec codec = BlockEncoding.Codec.of(reader.u8());
       int logicalLength = reader.i32();

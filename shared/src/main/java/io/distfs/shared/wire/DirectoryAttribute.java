@@ -63,7 +63,7 @@ public final class DirectoryAttribute {
           new Line(
               setting.key(),
               SettingText.format(setting, settings.get(setting)),
-              found == null ? null : path(found.from(), leader)));
+              found == null ? null : origin(found.from(), leader)));
     }
     return lines;
   }
@@ -107,5 +107,9 @@ public final class DirectoryAttribute {
         .filter(fields -> fields.length > 1)
         .map(fields -> new Line(fields[0], fields[1], fields.length > 2 ? fields[2] : null))
         .toList();
+  }
+
+  private static String origin(InodeId directory, Function<Query, Answer> leader) {
+    return directory.equals(EffectiveSettings.ABOVE_TREE) ? "(above /)" : path(directory, leader);
   }
 }

@@ -24,6 +24,7 @@ public final class EnrolCodec {
   private static final int DISK_OWNER = 3;
   private static final int PLACE = 1;
   private static final int PREDECESSOR = 2;
+  private static final int WARNING = 3;
 
   /** Number, host of one letter, port, key. */
   private static final int SERVER_BYTES_MIN = 2 + 3 + 2 + 32;
@@ -132,6 +133,10 @@ public final class EnrolCodec {
     writer.uuid(reply.cluster().value());
     writeServers(writer, reply.servers());
     TaggedFields fields = new TaggedFields();
+    String warning = reply.warning();
+    if (warning != null) {
+      fields.put(WARNING, field -> field.text("warning", warning));
+    }
     EnrolReply.Place place = reply.place();
     if (place != null) {
       fields.put(
@@ -165,7 +170,8 @@ public final class EnrolCodec {
                     IdCodec.readServer(field),
                     ClusterMapCodec.read(field),
                     field.u8(),
-                    predecessor)));
+                    predecessor)),
+        fields.get("warning", WARNING, field -> field.text("warning")));
   }
 
   static void writeServers(WireWriter writer, List<KeyedServer> servers) {

@@ -2,6 +2,7 @@ package io.distfs.shared.wire;
 
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.BlockInfo;
+import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.FileMap;
 import io.distfs.shared.fs.Segment;
 import java.util.List;
@@ -16,6 +17,25 @@ public final class FileMapCodec {
     SegmentCodec.writeAll(writer, map.segments(), FileMap.SEGMENTS_MAX);
     BlockInfoCodec.writeAll(writer, map.blocks(), FileMap.SEGMENTS_MAX);
     writer.u63("end", map.end());
+  }
+
+  /** Writes a map, and then its tickets. */
+  static void writeWithTickets(WireWriter writer, FileMap map) {
+    write(writer, map);
+    writer.count16("tickets", map.tickets().size(), FileMap.SEGMENTS_MAX);
+    Decoding.writeAll(writer, map.tickets(), ScopeCodec::writeTicket);
+  }
+
+  static FileMap readWithTickets(WireReader reader) {
+    FileMap map = read(reader);
+    List<ByteString> tickets =
+        Decoding.readAll(
+            reader, reader.count16("tickets", FileMap.SEGMENTS_MAX, 1), ScopeCodec::readTicket);
+    try {
+      return new FileMap(map.attributes(), map.segments(), map.blocks(), map.end(), tickets);
+    } catch (IllegalArgumentException e) {
+      throw reader.invalid("want a ticket for each extent", e);
+    }
   }
 
   /** Reads a map. */

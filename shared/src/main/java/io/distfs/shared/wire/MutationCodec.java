@@ -37,6 +37,7 @@ public final class MutationCodec {
   private static final int OPEN_BOUND_SESSION = 48;
   private static final int READ_ONLY = 49;
   private static final int DENIED = 84;
+  private static final int OPEN_SCOPED_SESSION = 85;
   private static final int RENAME_WITH_WHITEOUT = 20;
   private static final int MAKE_UNNAMED = 21;
   private static final int DROP_PRIVILEGES = 22;
@@ -162,8 +163,17 @@ public final class MutationCodec {
   /** As {@link #read(WireReader)}, inside another mutation: nesting must end. */
   static Mutation readPart(WireReader reader) {
     int tag = reader.u8();
-    if (tag == TOGETHER || tag == DENIED) {
+    if (tag == TOGETHER) {
       throw reader.unknown("part of a mutation", tag);
+    }
+    return read(reader, tag);
+  }
+
+  /** The same inside a refusal, which may itself be a part. */
+  static Mutation readRefused(WireReader reader) {
+    int tag = reader.u8();
+    if (tag == TOGETHER || tag == DENIED) {
+      throw reader.unknown("refused mutation", tag);
     }
     return read(reader, tag);
   }
@@ -197,6 +207,7 @@ public final class MutationCodec {
       case RELOCATE_DATA -> InodeMutationCodec.readRelocateData(reader);
       case PUNCH_HOLE -> InodeMutationCodec.readPunchHole(reader);
       case OPEN_SESSION -> SessionMutationCodec.readOpenSession(reader);
+      case OPEN_SCOPED_SESSION -> SessionMutationCodec.readOpenScopedSession(reader);
       case CLOSE_SESSION -> new Mutation.CloseSession();
       case GRANT_INODES -> SessionMutationCodec.readGrantInodes(reader, false);
       case GRANT_BLOCKS -> SessionMutationCodec.readGrantBlocks(reader);
@@ -274,7 +285,7 @@ public final class MutationCodec {
       case Mutation.CopyAttributes _ -> COPY_ATTRIBUTES;
       case Mutation.RelocateData _ -> RELOCATE_DATA;
       case Mutation.PunchHole _ -> PUNCH_HOLE;
-      case Mutation.OpenSession _ -> OPEN_SESSION;
+      case Mutation.OpenSession open -> open.scope() == null ? OPEN_SESSION : OPEN_SCOPED_SESSION;
       case Mutation.CloseSession _ -> CLOSE_SESSION;
       case Mutation.GrantInodes grant -> grant.closesOldest() ? GRANT_INODES_CLOSING : GRANT_INODES;
       case Mutation.GrantBlocks _ -> GRANT_BLOCKS;

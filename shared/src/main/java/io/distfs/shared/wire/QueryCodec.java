@@ -44,6 +44,7 @@ public final class QueryCodec {
   private static final int GET_LISTINGS = 71;
   private static final int GET_NAMES = 72;
   private static final int GET_INODES = 73;
+  private static final int GET_SCOPE = 90;
 
   /** Offset and length. */
   private static final int RANGE_BYTES = 16;
@@ -123,6 +124,7 @@ public final class QueryCodec {
         LostFilesCodec.writePosition(writer, list.position());
       }
       case Query.GetSavings _ -> writer.u8(GET_SAVINGS);
+      case Query.GetScope _ -> writer.u8(GET_SCOPE);
       case Query.StatFilesystem _ -> writer.u8(STAT_FILESYSTEM);
       case Query.OrphansAfter after -> {
         writer.u8(ORPHANS_AFTER);
@@ -198,6 +200,7 @@ public final class QueryCodec {
       case ROOM_FOR, ROOM_FOR_SETTINGS -> readRoomFor(reader, tag == ROOM_FOR_SETTINGS);
       case LIST_LOST_FILES -> new Query.ListLostFiles(LostFilesCodec.readPosition(reader));
       case GET_SAVINGS -> new Query.GetSavings();
+      case GET_SCOPE -> new Query.GetScope();
       case STAT_FILESYSTEM -> new Query.StatFilesystem();
       case ORPHANS_AFTER ->
           new Query.OrphansAfter(

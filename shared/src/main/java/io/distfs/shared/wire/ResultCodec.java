@@ -1,5 +1,6 @@
 package io.distfs.shared.wire;
 
+import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.message.Result;
 
 /** Bytes of a result: one byte that says which, then its fields. Stateless. */
@@ -19,6 +20,7 @@ final class ResultCodec {
   private static final int ADVANCED = 14;
   private static final int PARTS = 18;
   private static final int NODE_WITH_XATTRS = 11;
+  private static final int GRANTED_WITH_TICKET = 19;
 
   private ResultCodec() {}
 
@@ -62,9 +64,13 @@ final class ResultCodec {
         IdCodec.write(writer, opened.session());
       }
       case Result.Granted granted -> {
-        writer.u8(GRANTED);
+        boolean hasTicket = granted.ticket().length() > 0;
+        writer.u8(hasTicket ? GRANTED_WITH_TICKET : GRANTED);
         writer.i64(granted.first());
         writer.u31("granted", granted.count(), Integer.MAX_VALUE);
+        if (hasTicket) {
+          ScopeCodec.writeTicket(writer, granted.ticket());
+        }
       }
       case Result.Collected collected -> {
         writer.u8(COLLECTED);
@@ -126,7 +132,11 @@ final class ResultCodec {
       case APPENDED -> new Result.Appended(AttributesCodec.read(reader), reader.u63("offset"));
       case ADVANCED -> new Result.Advanced(AttributesCodec.read(reader), reader.u63("done"));
       case SESSION_OPENED -> new Result.SessionOpened(IdCodec.readSession(reader));
-      case GRANTED -> new Result.Granted(reader.i64(), reader.u31("granted", Integer.MAX_VALUE));
+      case GRANTED, GRANTED_WITH_TICKET ->
+          new Result.Granted(
+              reader.i64(),
+              reader.u31("granted", Integer.MAX_VALUE),
+              tag == GRANTED ? ByteString.EMPTY : ScopeCodec.readTicket(reader));
       case COLLECTED ->
           new Result.Collected(reader.u31("collected", Integer.MAX_VALUE), reader.flag("more"));
       case OUT_OF_ORDER -> new Result.OutOfOrder(reader.u63("expected"));

@@ -18,6 +18,14 @@ final class SessionMutationCodec {
   static void write(WireWriter writer, Mutation.OpenSession open) {
     writer.uuid(open.nonce());
     BytesCodec.write(writer, "client", open.client(), WireLimits.TEXT_BYTES_MAX);
+    if (open.scope() != null) {
+      ScopeCodec.write(writer, open.scope());
+    }
+  }
+
+  static Mutation.OpenSession readOpenScopedSession(WireReader reader) {
+    Mutation.OpenSession open = readOpenSession(reader);
+    return new Mutation.OpenSession(open.nonce(), open.client(), ScopeCodec.read(reader));
   }
 
   static Mutation.OpenSession readOpenSession(WireReader reader) {

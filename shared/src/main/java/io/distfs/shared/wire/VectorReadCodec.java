@@ -34,6 +34,7 @@ public final class VectorReadCodec {
   private static void write(WireWriter writer, VectorRead read) {
     writer.count16("ranges", read.ranges().size(), VectorRead.RANGES_MAX);
     read.ranges().forEach(range -> BlockCodec.writeRead(writer, range));
+    BlockCodec.writeTickets(writer, read.ranges());
   }
 
   private static VectorRead read(WireReader reader) {
@@ -43,7 +44,7 @@ public final class VectorReadCodec {
       ranges.add(BlockCodec.readRead(reader));
     }
     try {
-      return new VectorRead(ranges);
+      return new VectorRead(BlockCodec.readTickets(reader, ranges));
     } catch (IllegalArgumentException e) {
       throw reader.invalid("want ranges of 1 to " + VectorRead.BYTES_MAX + " bytes in total", e);
     }

@@ -9,6 +9,7 @@ import io.distfs.shared.wire.WirePage;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -21,18 +22,20 @@ final class DocumentedKindsTest {
             .map(DocumentedKindsTest::row)
             .toList();
 
-    assertThat(WirePage.rows("| kind | name | server | mount | read-only mount | unknown |"))
+    assertThat(
+            WirePage.rows("| kind | name | server | mount | read-only mount | unknown | scoped |"))
         .containsExactlyElementsOf(expected);
   }
 
   private static String row(MessageKind kind) {
-    return "| %d | %s | %s | %s | %s | %s |"
+    return "| %d | %s | %s | %s | %s | %s | %s |"
         .formatted(
             kind.number(),
             kind,
             permission(new KeyHolder.Server(new ServerId(1)), kind),
             permission(new KeyHolder.Mount(false), kind),
             permission(new KeyHolder.Mount(true), kind),
-            permission(null, kind));
+            permission(null, kind),
+            kind.scoped().name().toLowerCase(Locale.ROOT));
   }
 }

@@ -24,6 +24,7 @@ import io.distfs.shared.message.IssuedToken;
 import io.distfs.shared.message.KeyedServer;
 import io.distfs.shared.message.KnownKey;
 import io.distfs.shared.message.MemberChange;
+import io.distfs.shared.message.ScopeInfo;
 import io.distfs.shared.message.ServerReport;
 import io.distfs.shared.message.ServerWish;
 import io.distfs.shared.message.WaitingServer;
@@ -31,6 +32,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.UUID;
 
 /** One of each message that has to do with keys and tokens. */
@@ -111,6 +113,9 @@ final class AccessSamples {
   private static Map<String, AdminRequest> requests() {
     Map<String, AdminRequest> all = new LinkedHashMap<>();
     all.put("make-token", new AdminRequest.MakeToken(Token.Role.MOUNT, 3600, 5));
+    all.put(
+        "make-scoped-token", new AdminRequest.MakeToken(Token.Role.MOUNT, 3600, 5, Values.SCOPE));
+    all.put("list-scopes", new AdminRequest.ListScopes(true, 17));
     all.put("revoke-token", new AdminRequest.RevokeToken(7));
     all.put("list-tokens", new AdminRequest.ListTokens());
     all.put("list-keys", new AdminRequest.ListKeys(17));
@@ -153,6 +158,10 @@ final class AccessSamples {
             List.of(
                 new AuditEntry(4, 7, "a", null, null, null, "d", Errno.OK),
                 new AuditEntry(5, 8, "b", 2, "x", ByteString.of("/p"), "", Errno.EROFS))));
+    all.put(
+        "scopes",
+        new AdminAnswer.Scopes(
+            new TreeMap<>(Map.of(7, new ScopeInfo(Values.SCOPE, ByteString.of("/a"))))));
     all.put("enrolled", new AdminAnswer.Enrolled(REPLY));
     return all;
   }

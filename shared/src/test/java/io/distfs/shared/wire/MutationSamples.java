@@ -30,7 +30,9 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.key.KeyId;
+import io.distfs.shared.key.Scope;
 import io.distfs.shared.key.Token;
+import io.distfs.shared.key.UserMapping;
 import io.distfs.shared.message.AccessChange;
 import io.distfs.shared.message.AwaitedMount;
 import io.distfs.shared.message.BlockMerge;
@@ -50,6 +52,7 @@ import io.distfs.shared.setting.SettingsOwner;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 
 /** One of every mutation. */
@@ -277,6 +280,20 @@ public final class MutationSamples {
         "denied",
         new Mutation.Denied(
             Errno.EROFS, new Mutation.DeleteSnapshot(new InodeId(17), FileName.of("a.txt"))));
+    all.put("denied-unaudited", new Mutation.Denied(Errno.ESTALE, null));
+    all.put(
+        "open-scoped-session",
+        new Mutation.OpenSession(
+            Values.NONCE,
+            ByteString.of("x"),
+            new Scope(Values.DIRECTORY_ID, Set.of(), new UserMapping.User(Values.USER))));
+    all.put(
+        "make-scoped-token",
+        new Mutation.Access(
+            new AccessChange.MakeScopedToken(
+                new AccessChange.MakeToken(Values.KEY.sha256(), Token.Role.MOUNT, 3600, 5),
+                Values.SCOPE,
+                Values.KEY.sha256())));
     all.put("expire-leases", new Mutation.ExpireLeases(new SessionId(6)));
     all.put(
         "take-incomplete-snapshot",

@@ -59,6 +59,7 @@ final class ReplySamples {
     all.put("appended", Outcome.of(new Result.Appended(FILE, 8192)));
     all.put("advanced", Outcome.of(new Result.Advanced(FILE, 4096)));
     all.put("session-opened", Outcome.of(new Result.SessionOpened(new SessionId(5))));
+    all.put("granted-with-ticket", Outcome.of(new Result.Granted(0x1_0000, 1024, Values.TICKET)));
     all.put("granted", Outcome.of(new Result.Granted(0x1_0000, 1024)));
     all.put("collected", Outcome.of(new Result.Collected(3, true)));
     all.put("out-of-order", new Outcome(Errno.EAGAIN, new Result.OutOfOrder(71)));
@@ -81,6 +82,7 @@ final class ReplySamples {
     all.put("get-file-map-compressed", new Query.GetFileMap(FILE_ID, 1, 2).includingCompressed());
     all.put(
         "get-file-map-located", new Query.GetFileMap(new InodeId(34), 1, 2).includingLocations());
+    all.put("get-scope", new Query.GetScope());
     all.put("get-file-maps-located", new Query.GetFileMaps(List.of(new InodeId(34)), true));
     all.put("room-for-settings", new Query.RoomFor(FILE_ID, List.of(new ByteRange(1, 2)), true));
     all.put("get-usage", new Query.GetUsage(FILE_ID));
@@ -177,6 +179,11 @@ final class ReplySamples {
     all.put("listings", new Answer.Listings(List.of(empty)));
     all.put("bytes", new Answer.Bytes(ByteString.of("../x")));
     all.put("names", new Answer.Names(List.of(ByteString.of("user.k"), ByteString.of("user.l"))));
+    FileMap ticketed =
+        new FileMap(FILE, List.of(INLINE, EXTENT), List.of(INFO), 12_288, List.of(Values.TICKET));
+    all.put("map-with-tickets", new Answer.Map(ticketed));
+    all.put("maps-with-tickets", new Answer.Maps(List.of(ticketed)));
+    all.put("key-scope", new Answer.KeyScope(Values.SCOPE));
     all.put(
         "map", new Answer.Map(new FileMap(FILE, List.of(INLINE, EXTENT), List.of(INFO), 12_288)));
     all.put(

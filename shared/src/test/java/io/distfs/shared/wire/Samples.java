@@ -134,6 +134,16 @@ final class Samples {
             BlockCodec::encodeRead,
             BlockCodec::decodeRead),
         new Sample<>(
+            "block/read-with-ticket",
+            new BlockRead(BLOCK, 5000, 100, Values.TICKET),
+            BlockCodec::encodeRead,
+            BlockCodec::decodeRead),
+        new Sample<>(
+            "block/readv-with-tickets",
+            new VectorRead(List.of(new BlockRead(BLOCK, 5000, 100, Values.TICKET))),
+            VectorReadCodec::encode,
+            VectorReadCodec::decode),
+        new Sample<>(
             "block/read-reply",
             new BlockRead.Reply(4096, Checksums.wrap(0x8A91_36AA)),
             BlockCodec::encodeReadReply,

@@ -18,7 +18,11 @@ import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.key.KeyId;
+import io.distfs.shared.key.Right;
+import io.distfs.shared.key.Scope;
+import io.distfs.shared.key.UserMapping;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 
 /** Parts the samples are made of; every number in them is told apart in the bytes. */
@@ -75,6 +79,12 @@ final class Values {
           0x4000_01FDL,
           0xFEDC_BA98_7654_3210L,
           4711);
+  static final Scope SCOPE =
+      new Scope(
+          DIRECTORY_ID,
+          Set.of(Right.SNAPSHOT_CREATE, Right.SETTINGS),
+          new UserMapping.SquashRoot());
+  static final ByteString TICKET = ByteString.of("tk");
   static final Extent EXTENT = new Extent(4096, 8192, BLOCK, 512);
   static final InlineSegment INLINE = new InlineSegment(0, ByteString.of("abc"));
   static final BlockInfo INFO =

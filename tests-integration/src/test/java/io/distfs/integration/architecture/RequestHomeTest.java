@@ -30,7 +30,7 @@ class RequestHomeTest {
           .that()
           .resideOutsideOfPackage(HOME)
           .and()
-          .haveNameNotMatching(".*\\.(BlockService|RaftRequests|ReadOnlyThrottle)")
+          .haveNameNotMatching(".*\\.(BlockService|RaftRequests|ReadOnlyThrottle|GrantGate.*)")
           .should()
           .callMethod(Request.class, "payload");
 

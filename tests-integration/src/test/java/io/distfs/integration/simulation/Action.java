@@ -105,6 +105,19 @@ enum Action {
   PAUSE_CROWD(Kind.CROWD, 1),
   SLOW_LEADER(Kind.CROWD, 1),
 
+  // On clients with scoped keys; only in the scenarios of TenantMaker.
+  WRITE_AT_HOME(Kind.TENANT, 6),
+  READ_AT_HOME(Kind.TENANT, 4),
+  MOVE_ACROSS(Kind.TENANT, 3),
+  LINK_ACROSS(Kind.TENANT, 2),
+  WRITE_WHILE_MOVED(Kind.TENANT, 2),
+  HOLD_WHILE_MOVED(Kind.TENANT, 2),
+  WRITE_AS_MAPPED(Kind.TENANT, 1),
+  REPLAY_REQUESTS(Kind.TENANT, 4),
+  STEAL_BLOCKS(Kind.TENANT, 3),
+  LOOK_AFTER_MOVE(Kind.TENANT, 1),
+  EXCEED_RIGHTS(Kind.TENANT, 1),
+
   // To a server; the actor 0 is whichever leads.
   KILL_SERVER(Kind.SERVER_FAULT, 4),
   CUT_POWER(Kind.SERVER_FAULT, 3),
@@ -154,6 +167,7 @@ enum Action {
     STORAGE,
     SUCCESSION,
     CROWD,
+    TENANT,
     MOVE_FAULT,
     SERVER_FAULT,
     DISK_FAULT,
@@ -169,7 +183,7 @@ enum Action {
     }
 
     boolean isFault() {
-      return !isCall() && !isCommand() && this != SUCCESSION && this != CROWD;
+      return !isCall() && !isCommand() && this != SUCCESSION && this != CROWD && this != TENANT;
     }
 
     boolean isCommand() {

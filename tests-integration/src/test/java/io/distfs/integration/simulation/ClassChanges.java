@@ -33,6 +33,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 
 /** The administrator's steps for storage classes, and what must hold after them. */
 final class ClassChanges {
@@ -161,6 +162,9 @@ final class ClassChanges {
         () -> {
           JobProgress end = commands.complete(Operation.MIGRATE_NOW, 0);
           if (end.state() != JobProgress.State.DONE) {
+            if (end.detail().contains("distfs mounts evict")) {
+              evictKilledMounts();
+            }
             return "a migration: " + end.detail();
           }
           int before = misplaced.size();
@@ -225,5 +229,17 @@ final class ClassChanges {
       throw new Violation(
           Violation.Invariant.ACCOUNTING, "a migration has left inline data in " + file);
     }
+  }
+
+  /** A migration ends no session for the sake of its write lease, and says so. */
+  private void evictKilledMounts() {
+    Set<String> killed =
+        cluster.mounts.stream()
+            .flatMap(mount -> mount.killed.stream())
+            .map(daemon -> daemon.process.toString())
+            .collect(Collectors.toSet());
+    cluster.witness.facts().sessions().stream()
+        .filter(one -> killed.contains(cluster.witness.clientOf(one.session())))
+        .forEach(one -> commands.evict(one.session()));
   }
 }

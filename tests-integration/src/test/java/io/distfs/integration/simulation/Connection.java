@@ -106,13 +106,22 @@ final class Connection {
   void send(MessageKind kind, ByteBuffer header, ByteBuffer bytes, @Nullable Caller caller) {
     SimulatedListener target = Objects.requireNonNull(listener);
     boolean isFromServer = client.identity.role() == Identity.Role.SERVER;
-    Request request = new Request(kind, header, Payload.of(bytes), null, null, isFromServer);
+    Request request =
+        new Request(
+            kind, header, Payload.of(bytes), client.host.key, client.host.holder, isFromServer);
+    var sent =
+        new Tap.Sent(
+            client.host,
+            address,
+            kind,
+            network.taps.isEmpty() ? header : copy(header),
+            network.simulator.now());
     toServer.send(
         bytes.remaining(),
         () -> {
           if (isOpenAtServer && target.isOpen()) {
             network.simulator.record(kind.name(), address.port());
-            target.loop.execute(() -> handle(request, new Response(target, caller)));
+            target.loop.execute(() -> handle(request, new Response(target, caller, sent)));
           }
         });
   }
@@ -146,9 +155,11 @@ final class Connection {
   private final class Response implements Responder {
     private final SimulatedListener at;
     private final @Nullable Caller caller;
+    private final Tap.Sent sent;
     private boolean isAnswered;
 
-    Response(SimulatedListener at, @Nullable Caller caller) {
+    Response(SimulatedListener at, @Nullable Caller caller, Tap.Sent sent) {
+      this.sent = sent;
       this.at = at;
       this.caller = caller;
     }
@@ -167,6 +178,7 @@ final class Connection {
     @Override
     public void reply(ByteBuffer header, Payload payload) {
       Reply reply = new Reply(copy(header), Payload.of(take(payload)));
+      network.taps.forEach(tap -> tap.replied(sent, reply));
       answer(reply.payload().bytes(), to -> to.replied(reply));
     }
 

@@ -50,7 +50,12 @@ final class CrowdMember {
 
   /** Returns when it is connected. */
   CrowdMember(Cluster cluster, int number, Type type) {
-    host = new Host("c" + number);
+    this(cluster, new Host("c" + number), type);
+  }
+
+  /** On a host that may have a key. */
+  CrowdMember(Cluster cluster, Host host, Type type) {
+    this.host = host;
     process = new SimulatedProcess(cluster.simulator, host.name, Duration.ZERO);
     kernel = inProcess(() -> connect(cluster, type));
     cluster.witness.onCommand(

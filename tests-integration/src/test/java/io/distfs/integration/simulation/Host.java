@@ -1,9 +1,12 @@
 package io.distfs.integration.simulation;
 
+import io.distfs.shared.key.KeyHolder;
+import io.distfs.shared.key.KeyId;
 import io.distfs.shared.transport.MessageKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** A machine on the simulated network. It outlasts its processes. */
 final class Host {
@@ -25,6 +28,11 @@ final class Host {
 
   /** Told of each request that it sends, and (true) of each response that it gets. */
   final List<BiConsumer<MessageKind, Boolean>> observers = new ArrayList<>();
+
+  /** What its connections prove, as TLS would; null for those of a server's own machine. */
+  @Nullable KeyId key;
+
+  @Nullable KeyHolder holder;
 
   Host(String name) {
     this.name = name;

@@ -29,7 +29,8 @@ record InjectedBug(String name, List<SourceEdit> edits, Supplier<ServerParts> pa
             ofPages().stream(),
             ofOrphans().stream(),
             released().stream(),
-            ofPauses().stream())
+            ofPauses().stream(),
+            ScopeBug.all().stream())
         .flatMap(Function.identity())
         .toList();
   }
@@ -47,6 +48,8 @@ record InjectedBug(String name, List<SourceEdit> edits, Supplier<ServerParts> pa
       first = CrowdMaker.SEED_FIRST;
     } else if (isAmong(ofPauses())) {
       first = PauseMaker.SEED_FIRST;
+    } else if (isAmong(ScopeBug.all())) {
+      first = TenantMaker.SEED_FIRST;
     }
     return first + ".." + (first + 499);
   }

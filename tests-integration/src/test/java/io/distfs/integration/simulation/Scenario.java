@@ -100,6 +100,10 @@ record Scenario(Map<Knob, Integer> knobs, List<Step> steps) {
     return steps.stream().anyMatch(step -> step.action() == Action.SET_CLASS);
   }
 
+  boolean hasTenants() {
+    return steps.stream().anyMatch(step -> step.action().kind == Action.Kind.TENANT);
+  }
+
   boolean healsSoon() {
     return get(Knob.HEAL_SECONDS) < Knob.HEAL_SECONDS.plainest();
   }

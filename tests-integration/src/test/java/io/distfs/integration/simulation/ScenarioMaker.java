@@ -61,6 +61,9 @@ final class ScenarioMaker {
     RandomGenerator topology = Simulator.stream(seed, "topology");
     Map<Knob, Integer> knobs = new EnumMap<>(Knob.class);
     Stream.of(Knob.values()).forEach(knob -> knobs.put(knob, knob.draw(topology)));
+    if (TenantMaker.takes(seed)) {
+      return TenantMaker.of(seed, knobs);
+    }
     if (PauseMaker.takes(seed)) {
       return PauseMaker.of(seed, knobs);
     }
@@ -76,9 +79,11 @@ final class ScenarioMaker {
     if (StorageMaker.takes(seed)) {
       return StorageMaker.of(seed, knobs);
     }
-    return topology.nextInt(3) == 0
-        ? new Scenario(knobs, new ScenarioMaker(seed).steps())
-        : RaceMaker.of(seed, knobs);
+    return topology.nextInt(3) == 0 ? withAnyActions(seed, knobs) : RaceMaker.of(seed, knobs);
+  }
+
+  static Scenario withAnyActions(long seed, Map<Knob, Integer> knobs) {
+    return new Scenario(knobs, new ScenarioMaker(seed).steps());
   }
 
   /** Each as often as its weight says. */

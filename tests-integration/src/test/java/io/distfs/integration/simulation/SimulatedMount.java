@@ -7,6 +7,8 @@ import io.distfs.client.vfs.Vfs;
 import io.distfs.integration.simulation.Scenario.Knob;
 import io.distfs.integration.simulation.Violation.Invariant;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.key.Scope;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.runtime.ThreadKind;
 import io.distfs.shared.transport.Identity;
@@ -121,6 +123,10 @@ final class SimulatedMount {
     this.cluster = cluster;
     this.onMounted = onMounted;
     this.host = new Host("m" + index);
+    if (cluster.scenario
+        .hasTenants()) { // so that all other invariants are checked with tickets too
+      SimulatedKeys.enrol(cluster, host, Scope.of(InodeId.ROOT));
+    }
     this.skew = cluster.drawSkew();
     this.writesBehind = (cluster.scenario.get(Knob.SYNCHRONOUS) >> index & 1) == 0;
     this.process = new SimulatedProcess(cluster.simulator, host.name, skew);

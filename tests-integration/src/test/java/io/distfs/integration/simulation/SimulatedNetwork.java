@@ -5,6 +5,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.transport.Reception;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -27,6 +28,8 @@ final class SimulatedNetwork {
 
   /** Whether clients take their servers to be on other machines. */
   final boolean isRemote;
+
+  final List<Tap> taps = new ArrayList<>();
 
   private final RandomGenerator random;
   private final long latencyNanos;

@@ -75,12 +75,14 @@ record Simulation(Scenario scenario, long order, Duration patience, Supplier<Ser
     CompletableFuture<Void> successions =
         Successions.start(cluster, workload, administrator.kernel);
     CompletableFuture<Void> crowd = Crowd.start(cluster, workload, administrator.kernel);
+    CompletableFuture<Void> tenants = Tenants.start(cluster, workload, administrator.kernel);
     workload.start();
 
     Faults faults = new Faults(cluster, administrator.commands);
     List<CompletableFuture<Void>> actors = new ArrayList<>();
     actors.add(successions);
     actors.add(crowd);
+    actors.add(tenants);
     for (Step step : scenario.steps()) {
       if (step.action().kind.isFault()) {
         actors.add(

@@ -50,13 +50,14 @@ final class SimulationIT {
             "12001..12025",
             "13001..13050",
             "15001..15005",
-            "16001..16010");
+            "16001..16010",
+            "18001..18020");
     List<String> scenarios = storedScenarios().stream().map(file -> file + ":1").toList();
 
     assertPass(
         SHORT_MAX,
         Stream.concat(seeds.stream(), scenarios.stream()).toList(),
-        165 + scenarios.size());
+        185 + scenarios.size());
   }
 
   /** {@code ./run-tests --extended} takes the first of the fresh seeds from the commit's hash. */
@@ -156,5 +157,11 @@ final class SimulationIT {
   @Tag("full")
   void seeds16001To18000KeepAllInvariants() {
     assertPass(LONG_MAX, List.of("16001..18000"), 2000);
+  }
+
+  @Test
+  @Tag("full")
+  void seeds18001To20000KeepAllInvariants() {
+    assertPass(LONG_MAX, List.of("18001..20000"), 2000);
   }
 }

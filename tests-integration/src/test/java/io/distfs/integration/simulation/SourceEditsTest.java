@@ -35,7 +35,8 @@ final class SourceEditsTest {
 
   /** The classes that {@link #editsByBug} draws from. */
   private static final List<Class<?>> BUG_LISTS =
-      List.of(InjectedBug.class, LeaseBug.class, PlantedBug.class, RecoveryBug.class);
+      List.of(
+          InjectedBug.class, LeaseBug.class, PlantedBug.class, RecoveryBug.class, ScopeBug.class);
 
   private static Map<String, List<SourceEdit>> editsByBug() {
     Map<String, List<SourceEdit>> edits = new LinkedHashMap<>();

@@ -17,6 +17,7 @@ final class Violation extends Error {
   enum Invariant {
     DURABILITY,
     COHERENCE,
+    CONFINEMENT,
     ERRORS,
     ACCOUNTING,
     LIVENESS,

@@ -4,6 +4,7 @@ import io.distfs.integration.simulation.Violation.Invariant;
 import io.distfs.rules.query.StateFacts;
 import io.distfs.rules.row.Level;
 import io.distfs.rules.row.MetaReader;
+import io.distfs.server.metadata.AppliedCommands;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.error.Errno;
@@ -46,6 +47,11 @@ final class Witness {
                 .forEach(i -> applied(commands.get(i), outcomes.get(i))));
   }
 
+  /** Tells the commands of each entry, with their outcomes, when its rows can be read. */
+  void onEntry(AppliedCommands listener) {
+    state.onApplied(listener);
+  }
+
   void apply(long index, ByteBuffer entry) {
     simulator.within(
         process,
@@ -59,14 +65,18 @@ final class Witness {
         });
   }
 
-  private void applied(Command command, Outcome outcome) {
-    RunLog.note(() -> "commit " + command + ": " + outcome.errno());
+  private void applied(Command logged, Outcome outcome) {
+    RunLog.note(() -> "commit " + logged + ": " + outcome.errno());
+    Command command =
+        logged.mutation() instanceof Mutation.OpenBoundSession bound
+            ? Command.system(bound.open())
+            : logged;
     if (outcome.errno() != Errno.OK
         && !(command.mutation() instanceof Mutation.NotYet
             || command.mutation() instanceof Mutation.NoRoom)) {
       return;
     }
-    coverage.add(command.mutation());
+    coverage.add(logged.mutation());
     onResult.forEach(listener -> listener.accept(outcome.result()));
     onCommand.forEach(listener -> listener.accept(command));
     if (command.mutation() instanceof Mutation.OpenSession open

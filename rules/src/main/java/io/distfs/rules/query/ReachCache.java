@@ -1,0 +1,44 @@
+package io.distfs.rules.query;
+
+import io.distfs.shared.id.InodeId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Linked directories that were found to lie in a tree, each as of a {@link ScopeState#moves}. So an
+ * entry holds in every view of the state with that count, and needs no invalidation.
+ *
+ * <p>Thread-safe without a lock: entries are immutable, and a lost update only costs a climb.
+ */
+public final class ReachCache {
+  private static final int SLOT_BITS = 16;
+  private static final long GOLDEN_RATIO = 0x9E37_79B9_7F4A_7C15L;
+
+  /** Empty until the first use: most filesystems have no scoped key. */
+  private volatile @Nullable Entry[] slots = new Entry[0];
+
+  private record Entry(long root, long directory, long moves) {}
+
+  boolean has(InodeId root, InodeId directory, long moves) {
+    @Nullable Entry[] known = slots;
+    Entry entry = known.length == 0 ? null : known[slot(root, directory)];
+    return entry != null
+        && entry.root == root.value()
+        && entry.directory == directory.value()
+        && entry.moves == moves;
+  }
+
+  void add(InodeId root, InodeId directory, long moves) {
+    @Nullable Entry[] known = slots;
+    if (known.length == 0) {
+      known = new Entry[1 << SLOT_BITS];
+      slots = known;
+    }
+    known[slot(root, directory)] = new Entry(root.value(), directory.value(), moves);
+  }
+
+  private static int slot(InodeId root, InodeId directory) {
+    return (int)
+        (((root.value() * GOLDEN_RATIO + directory.value()) * GOLDEN_RATIO)
+            >>> (Long.SIZE - SLOT_BITS));
+  }
+}

@@ -1,0 +1,75 @@
+package io.distfs.server.access;
+
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.id.ServerId;
+import io.distfs.shared.transport.ErrorResponses;
+import io.distfs.shared.transport.Payload;
+import io.distfs.shared.transport.Responder;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes the response to a read of stored bytes through a function, on the thread that has read
+ * them.
+ *
+ * @param responseBytes how long the new response is, for its reservation
+ * @param copies whether that lies on the heap, even if the stored bytes are mapped
+ */
+record SliceResponder(Responder target, int responseBytes, boolean copies, Transform transform)
+    implements Responder {
+
+  /** A header, and views that stay valid as long as the stored bytes do. */
+  record Response(ByteBuffer header, List<ByteBuffer> views) {}
+
+  /** May throw an FsException, which becomes the response. */
+  @FunctionalInterface
+  interface Transform {
+    Response apply(Response stored);
+  }
+
+  @Override
+  public void reply(ByteBuffer header, Payload payload) {
+    Response response;
+    try {
+      response = transform.apply(new Response(header, List.of(payload.views())));
+    } catch (RuntimeException | InternalError e) {
+      payload.close();
+      ErrorResponses.send("a read of slices", target, e);
+      return;
+    }
+    target.reply(
+        response.header, Payload.of(payload::close, response.views.toArray(ByteBuffer[]::new)));
+  }
+
+  @Override
+  public boolean reserve(int bytes, boolean isMapped, Runnable retry) {
+    return target.reserve(Math.max(bytes, responseBytes), isMapped && !copies, retry);
+  }
+
+  @Override
+  public void fail(Errno errno, String message) {
+    target.fail(errno, message);
+  }
+
+  @Override
+  public void redirect(@Nullable ServerId leader) {
+    target.redirect(leader);
+  }
+
+  @Override
+  public void afterArrivals(Runnable task) {
+    target.afterArrivals(task);
+  }
+
+  @Override
+  public void reportProgressWhile(BooleanSupplier advancing) {
+    target.reportProgressWhile(advancing);
+  }
+
+  @Override
+  public void afterWhile(long nanos, Runnable task) {
+    target.afterWhile(nanos, task);
+  }
+}

@@ -1,0 +1,332 @@
+package io.distfs.integration.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import io.distfs.client.admin.AdminSession;
+import io.distfs.client.admin.SnapshotClient;
+import io.distfs.client.meta.MetadataClient;
+import io.distfs.client.vfs.Vfs;
+import io.distfs.rules.row.Keys;
+import io.distfs.rules.row.MetaReader;
+import io.distfs.rules.row.Table;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.BlockInfo;
+import io.distfs.shared.fs.Credentials;
+import io.distfs.shared.fs.FileName;
+import io.distfs.shared.fs.StorageClass;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.id.SessionId;
+import io.distfs.shared.id.SnapshotIds;
+import io.distfs.shared.key.Right;
+import io.distfs.shared.key.Scope;
+import io.distfs.shared.key.UserMapping;
+import io.distfs.shared.maintenance.JobProgress;
+import io.distfs.shared.maintenance.Operation;
+import io.distfs.shared.message.Answer;
+import io.distfs.shared.message.AwaitRecall;
+import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.Outcome;
+import io.distfs.shared.message.Query;
+import io.distfs.shared.message.Result;
+import io.distfs.shared.setting.Setting;
+import io.distfs.shared.setting.SettingsOwner;
+import io.distfs.shared.store.StoreRequest;
+import io.distfs.shared.transport.Identity;
+import io.distfs.shared.transport.MessageKind;
+import io.distfs.shared.transport.MetadataRpcs;
+import io.distfs.shared.wire.CommandCodec;
+import io.distfs.shared.wire.Messages;
+import io.distfs.shared.wire.MutationSamples;
+import io.distfs.shared.wire.RecallCodec;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a scoped key gets of another tree, and what its own costs. */
+@InSimulatedTime
+class ScopedKeysTest {
+  private static final int FILES = 20;
+  private static final int SMALL_BYTES = 5000;
+
+  @TempDir private Path directory;
+
+  /** Two trees, each with a mount. */
+  private final class Rig {
+    final Cluster cluster;
+    final Administrator administrator;
+    final Homes homes;
+    final Confinement confinement;
+    final InodeId own;
+    final InodeId other;
+    final Host host = new Host("own");
+
+    Rig(SimulatedNetwork network, String knobs) {
+      cluster = Cluster.started(network, directory, "session_seconds 20\n" + knobs);
+      administrator = new Administrator(cluster);
+      homes = new Homes(administrator.kernel.vfs);
+      administrator.configure(homes.top);
+      confinement = new Confinement(cluster, homes.top);
+      own = homes.addPlace(homes.top);
+      other = homes.addPlace(homes.top);
+      ReachModel _ =
+          confinement.enrol(host, new Scope(own, EnumSet.allOf(Right.class), UserMapping.none()));
+    }
+
+    AdminSession session(Host on) {
+      return new AdminSession(
+          new SimulatedRpc(cluster.network, on, Identity.client()),
+          cluster.addresses(),
+          on.name,
+          UnaryOperator.identity());
+    }
+
+    List<InodeId> makeFiles(Vfs by, InodeId parent, int size) {
+      return IntStream.range(0, FILES)
+          .mapToObj(i -> Homes.makeFile(by, parent, FileName.of("f" + i), Homes.OPEN_FILE, size))
+          .toList();
+    }
+  }
+
+  @Test
+  void everyRequestThatPointsOutsideIsRefusedWithoutEffect(SimulatedNetwork network) {
+    Rig rig = new Rig(network, "");
+    InodeId file =
+        Homes.makeFile(
+            rig.homes.vfs, rig.other, FileName.of("a.txt"), Homes.OPEN_FILE, SMALL_BYTES);
+    CrowdMember reader = new CrowdMember(rig.cluster, 0, CrowdMember.Type.MOUNT);
+    Cluster.sleep(Duration.ofSeconds(5));
+    reader.run(
+        vfs ->
+            Homes.requireContent(
+                vfs, vfs.lookup(rig.other, FileName.of("a.txt")).inode(), SMALL_BYTES));
+    reader.run(Vfs::syncAll);
+    List<AwaitRecall.Recall> recalls = new ArrayList<>();
+    rig.cluster.network.taps.add(
+        (sent, reply) -> {
+          if (sent.kind() == MessageKind.AWAIT_RECALL) {
+            recalls.addAll(RecallCodec.decodeRecalls(reply.header().duplicate()).recalls());
+          }
+        });
+    List<String> before = rowsOfFiles(rig.cluster);
+    MetadataClient metadata = rig.session(rig.host).metadata();
+    List<Object> requests =
+        Stream.concat(MutationSamples.all().values().stream(), Messages.queries().stream())
+            .filter(request -> Intruder.isReplayable(request) && !isFiltered(request))
+            .toList();
+    for (Object request : requests) {
+      int fields = Messages.find(request, InodeId.class).size();
+      for (InodeId outside : List.of(rig.other, file)) {
+        for (int field = 0; field < fields; field++) {
+          AtomicInteger left = new AtomicInteger(field);
+          Object aimed =
+              Messages.replace(
+                  Messages.replace(request, SessionId.class, _ -> metadata.session().id()),
+                  InodeId.class,
+                  _ -> left.getAndDecrement() == 0 ? outside : rig.own);
+          FsException refusal =
+              catchThrowableOfType(
+                  FsException.class,
+                  () -> {
+                    Object _ =
+                        aimed instanceof Query query
+                            ? metadata.query(query)
+                            : metadata.mutate((Mutation) aimed);
+                  });
+          assertThat(refusal)
+              .as("%s", aimed)
+              .isNotNull()
+              .extracting(FsException::errno)
+              .isIn(Errno.ESTALE, Errno.EINVAL, Errno.EPERM);
+        }
+      }
+    }
+    assertThat(requests).hasSizeGreaterThan(50);
+    assertThat(recalls).isEmpty();
+    assertThat(rowsOfFiles(rig.cluster)).isEqualTo(before);
+  }
+
+  /** These lose what lies outside, and {@link Confinement} watches their responses. */
+  private static boolean isFiltered(Object request) {
+    return request instanceof Query.Prefetch
+        || request instanceof Query.GetUsage
+        || request instanceof Query.ReadDirectories;
+  }
+
+  private static List<String> rowsOfFiles(Cluster cluster) {
+    List<String> all = new ArrayList<>();
+    for (Table table :
+        EnumSet.complementOf(EnumSet.of(Table.META, Table.SESSION, Table.OUTCOME, Table.AUDIT))) {
+      try (MetaReader.Cursor rows = cluster.witness.rows().scan(table, Keys.FIRST, Keys.END)) {
+        while (rows.next()) {
+          all.add(table + " " + Keys.hex(rows.key()) + " " + Keys.hex(rows.value()));
+        }
+      }
+    }
+    return all;
+  }
+
+  @Test
+  void aPlainPackShowsNothingOfAnotherTree(SimulatedNetwork network) {
+    readFromSharedPack(new Rig(network, ""), Setting.OFF);
+  }
+
+  @Test
+  void aCompressedPackShowsNothingOfAnotherTree(SimulatedNetwork network) {
+    readFromSharedPack(new Rig(network, "compression 1"), Setting.OFF);
+  }
+
+  @Test
+  void aCodedPackShowsNothingOfAnotherTree(SimulatedNetwork network) {
+    readFromSharedPack(new Rig(network, ""), new StorageClass.Coded(2, 1).number());
+  }
+
+  @Test
+  void aPackInAStoreShowsNothingOfAnotherTree(SimulatedNetwork network) {
+    Rig rig = new Rig(network, "compression 2");
+    rig.administrator.commands.achieve(new StoreRequest.Add(ClassChanges.STORE));
+    readFromSharedPack(rig, ClassChanges.STORE.id().number());
+  }
+
+  private static void readFromSharedPack(Rig rig, long storageClass) {
+    List<InodeId> own = rig.makeFiles(rig.homes.vfs, rig.own, SMALL_BYTES);
+    List<InodeId> others = rig.makeFiles(rig.homes.vfs, rig.other, SMALL_BYTES);
+    MetadataClient unscoped = rig.session(rig.administrator.host).metadata();
+    Result _ =
+        unscoped.mutate(
+            new Mutation.ChangeSettings(
+                SettingsOwner.of(rig.homes.top),
+                Map.of(Setting.CLASS, storageClass, Setting.PACK, 1L)));
+    JobProgress _ = rig.administrator.commands.complete(Operation.MIGRATE_NOW, 0);
+    BlockInfo pack = blockOf(unscoped, own.getLast());
+    assertThat(blockOf(unscoped, others.getFirst()).block()).isEqualTo(pack.block());
+    assertThat(pack.location().isMoved()).isEqualTo(storageClass != Setting.OFF);
+    assertThat(pack.encoding().isCompressed())
+        .isEqualTo(rig.cluster.scenario.has(Scenario.Knob.COMPRESSION));
+    AtomicLong received = new AtomicLong();
+    rig.cluster.network.taps.add(
+        (sent, reply) ->
+            received.addAndGet(sent.from().equals(rig.host) ? reply.payload().bytes() : 0));
+    new CrowdMember(rig.cluster, rig.host, CrowdMember.Type.MOUNT)
+        .run(vfs -> own.forEach(file -> Homes.requireContent(vfs, file, SMALL_BYTES)));
+    assertThat(received).hasValue((long) FILES * SMALL_BYTES);
+  }
+
+  private static BlockInfo blockOf(MetadataClient metadata, InodeId file) {
+    return ((Answer.Map) metadata.query(new Query.GetFileMap(file, 0, SMALL_BYTES)))
+        .map()
+        .blocks()
+        .getFirst();
+  }
+
+  @Test
+  void aScopedKeyNeedsNoMoreRequests(SimulatedNetwork network) {
+    Rig rig = new Rig(network, "remote 1");
+    Map<MessageKind, Long> unscoped = requestsOfWork(rig, new Host("unscoped"), rig.other);
+    assertThat(unscoped)
+        .containsKeys(MessageKind.LEASED_MUTATE, MessageKind.LEASED_QUERY, MessageKind.BLOCK_READ);
+    assertThat(requestsOfWork(rig, rig.host, rig.own)).isEqualTo(unscoped);
+  }
+
+  /** Reads files of another client, and writes and renames its own, each with an fsync. */
+  private static Map<MessageKind, Long> requestsOfWork(Rig rig, Host host, InodeId tree) {
+    int size = 300_000;
+    List<InodeId> files =
+        rig.makeFiles(rig.homes.vfs, rig.homes.makeDirectory(rig.homes.vfs, tree).inode(), size);
+    CrowdMember mount = new CrowdMember(rig.cluster, host, CrowdMember.Type.MOUNT);
+    Cluster.sleep(Duration.ofSeconds(5));
+    Map<MessageKind, Long> counts = new EnumMap<>(MessageKind.class);
+    host.observers.add(
+        (kind, isResponse) -> {
+          if (!isResponse
+              && ArbitraryRequests.Family.of(kind) != ArbitraryRequests.Family.SESSIONS) {
+            counts.merge(kind, 1L, Long::sum);
+          }
+        });
+    mount.run(
+        vfs -> {
+          files.forEach(file -> Homes.requireContent(vfs, file, size));
+          InodeId work = rig.homes.makeDirectory(vfs, tree).inode();
+          for (int bytes : List.of(100, SMALL_BYTES, size)) {
+            InodeId _ = Homes.makeFile(vfs, work, FileName.of("new"), Homes.OPEN_FILE, bytes);
+            vfs.syncAll();
+            vfs.rename(
+                work, FileName.of("new"), work, FileName.of("f" + bytes), 0, Credentials.ROOT);
+            vfs.syncAll();
+          }
+        });
+    Map<MessageKind, Long> work = new EnumMap<>(counts);
+    mount.run(Vfs::close);
+    return work;
+  }
+
+  /** A reservation beyond the free space makes the leader look at the file's quotas. */
+  @Test
+  void aHugeReservationInASnapshotIsRefused(SimulatedNetwork network) {
+    Rig rig = new Rig(network, "");
+    InodeId file =
+        Homes.makeFile(rig.homes.vfs, rig.own, FileName.of("f"), Homes.OPEN_FILE, SMALL_BYTES);
+    AdminSession session = rig.session(rig.host);
+    InodeId frozen =
+        SnapshotIds.of(
+            SnapshotIds.slot(new SnapshotClient(session).takeComplete(rig.own, FileName.of("s"))),
+            file);
+    Cluster.sleep(Duration.ofSeconds(5));
+    var allocate = new Mutation.Allocate(frozen, 0, 0, 1L << 60, 0, SimulatedKeys.now());
+    assertThat(
+            catchThrowableOfType(FsException.class, () -> session.metadata().mutate(allocate))
+                .errno())
+        .isEqualTo(Errno.EROFS);
+  }
+
+  @Test
+  void aRetriedRefusalIsAuditedOnce(SimulatedNetwork network) {
+    Rig rig = new Rig(network, "");
+    List<Tap.Sent> commands = new ArrayList<>();
+    rig.cluster.network.taps.add(
+        (sent, _) -> {
+          if (sent.kind() == MessageKind.MUTATE
+              && CommandCodec.decode(sent.header()).mutation() instanceof Mutation.DeleteSnapshot) {
+            commands.add(sent);
+          }
+        });
+    MetadataClient metadata = rig.session(rig.host).metadata();
+    int before = auditRows(rig.cluster);
+    assertThatThrownBy(
+            () -> metadata.mutate(new Mutation.DeleteSnapshot(rig.other, FileName.of("a"))))
+        .isInstanceOf(FsException.class);
+    int once = auditRows(rig.cluster);
+    Outcome again =
+        new SimulatedRpc(rig.cluster.network, rig.host, Identity.client())
+            .ask(
+                commands.getFirst().to(),
+                MetadataRpcs.MUTATE,
+                CommandCodec.decode(commands.getFirst().header()),
+                Duration.ofSeconds(5));
+    assertThat(again.errno()).isEqualTo(Errno.ESTALE);
+    assertThat(auditRows(rig.cluster)).isEqualTo(once).isGreaterThan(before);
+  }
+
+  private static int auditRows(Cluster cluster) {
+    int count = 0;
+    try (MetaReader.Cursor rows = cluster.witness.rows().scan(Table.AUDIT, Keys.FIRST, Keys.END)) {
+      while (rows.next()) {
+        count++;
+      }
+    }
+    return count;
+  }
+}
