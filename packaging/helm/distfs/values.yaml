@@ -19,6 +19,8 @@ external:
   servers: ""
   # A Secret with the files key.p12 and key-servers.json of an authorized client.
   keySecret: ""
+  # Optional: the same for the nodes, with a key that is scoped to root. It cannot change while they have it mounted.
+  nodeKeySecret: ""
 
 servers:
   # 1, or 3 to 32. Drain and remove a server before you lower this.

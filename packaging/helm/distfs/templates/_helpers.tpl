@@ -30,28 +30,32 @@ priorityClassName: {{ .Values.nodes.priorityClassName | quote }}
 automountServiceAccountToken: false
 {{- end }}
 
-{{/* A container that connects to the servers. It copies the keys, because a client updates its list of servers. */}}
-{{- define "distfs.client" -}}
-{{ include "distfs.image" . }}
-command: [bash, -ec, 'install -m 600 /keys/* /etc/distfs/; exec "$@"', --]
-env:
-  - name: DISTFS_MEMORY_REQUEST
-    valueFrom:
-      resourceFieldRef: {resource: requests.memory}
-  - name: SERVERS
-    {{- if .Values.external.servers }}
-    value: {{ .Values.external.servers | quote }}
-    {{- else }}
-    valueFrom:
-      secretKeyRef: {name: {{ .Release.Name }}-cluster, key: servers}
-    {{- end }}
+{{/* The Secret of a client, by (list . "cluster") or (list . "nodes"). */}}
+{{- define "distfs.secret" -}}
+{{- $external := (first .).Values.external }}
+{{- $own := eq (last .) "nodes" | ternary (default "" $external.nodeKeySecret) "" }}
+{{- coalesce $own $external.keySecret (printf "%s-%s" (first .).Release.Name (last .)) | quote }}
 {{- end }}
 
-{{/* Only these two entries: the server token is not for clients. */}}
+{{/* The environment of a container that connects to the servers, by the same arguments. */}}
+{{- define "distfs.clientEnv" -}}
+- name: DISTFS_MEMORY_REQUEST
+  valueFrom:
+    resourceFieldRef: {resource: requests.memory}
+- name: SERVERS
+  {{- with (first .).Values.external.servers }}
+  value: {{ quote . }}
+  {{- else }}
+  valueFrom:
+    secretKeyRef: {name: {{ include "distfs.secret" . }}, key: servers}
+  {{- end }}
+{{- end }}
+
+{{/* Only these two entries: the server token is not for clients. They copy them, because a client updates its list of servers. */}}
 {{- define "distfs.keys" -}}
 - name: keys
   secret:
-    secretName: {{ .Values.external.keySecret | default (printf "%s-cluster" .Release.Name) | quote }}
+    secretName: {{ include "distfs.secret" . }}
     defaultMode: 256
     items:
       - {key: key.p12, path: key.p12}

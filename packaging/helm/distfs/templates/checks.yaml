@@ -1,6 +1,9 @@
 {{- if ne (empty .Values.external.servers) (empty .Values.external.keySecret) }}
 {{- fail "set both external.servers and external.keySecret, or neither" }}
 {{- end }}
+{{- if and .Values.external.nodeKeySecret (not .Values.external.servers) }}
+{{- fail "external.nodeKeySecret needs external.servers" }}
+{{- end }}
 {{- if eq (int .Values.servers.replicas) 2 }}
 {{- fail "servers.replicas cannot be 2, since both servers would be needed for quorum; use 1, or 3 or more" }}
 {{- end }}

@@ -17,7 +17,10 @@ spec:
       securityContext: {runAsUser: 0}
       containers:
         - name: controller
-          {{- include "distfs.client" . | nindent 10 }}
+          {{- include "distfs.image" . | nindent 10 }}
+          command: [bash, -ec, 'install -m 600 /keys/* /etc/distfs/; exec "$@"', --]
+          env:
+            {{- include "distfs.clientEnv" (list . "cluster") | nindent 12 }}
           args:
             - distfs-csi
             - controller
@@ -45,5 +48,5 @@ spec:
         {{- end }}
       volumes:
         - {name: socket, emptyDir: {}}
-        {{- include "distfs.keys" . | nindent 8 }}
+        {{- include "distfs.keys" (list . "cluster") | nindent 8 }}
 {{- end }}

@@ -26,7 +26,26 @@ spec:
       terminationGracePeriodSeconds: 120
       containers:
         - name: mount
-          {{- include "distfs.client" . | nindent 10 }}
+          {{- include "distfs.image" . | nindent 10 }}
+          # A scoped key's tree is the root of its mount.
+          command:
+            - bash
+            - -ec
+            - |
+              [[ ${SCOPE:-$ROOT} == "$ROOT" ]] || { echo "waiting for a key that is scoped to $ROOT, not $SCOPE" >&2; exit 1; }
+              install -m 600 /keys/* /etc/distfs/
+              exec "$@" ${SCOPE:+-osubdir=/}
+            - --
+          env:
+            {{- include "distfs.clientEnv" (list . "nodes") | nindent 12 }}
+            - {name: ROOT, value: {{ quote .Values.root }}}
+            {{- if .Values.external.nodeKeySecret }}
+            - {name: SCOPE, value: {{ quote .Values.root }}}
+            {{- else if not .Values.external.servers }}
+            - name: SCOPE
+              valueFrom:
+                secretKeyRef: {name: {{ .Release.Name }}-nodes, key: scope}
+            {{- end }}
           args:
             - distfs-mount
             - --foreground
@@ -57,5 +76,5 @@ spec:
             items:
               - path: mount.yaml
                 fieldRef: {fieldPath: "metadata.annotations['distfs.io/config']"}
-        {{- include "distfs.keys" . | nindent 8 }}
+        {{- include "distfs.keys" (list . "nodes") | nindent 8 }}
 {{- end }}

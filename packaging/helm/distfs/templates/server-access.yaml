@@ -1,11 +1,13 @@
 {{- if not .Values.external.servers }}
+{{- range list "cluster" "nodes" }}
 # The servers fill it. It outlives the release, as their claims do.
 apiVersion: v1
 kind: Secret
 metadata:
-  {{- include "distfs.metadata" (list . "cluster") | nindent 2 }}
+  {{- include "distfs.metadata" (list $ .) | nindent 2 }}
   annotations: {helm.sh/resource-policy: keep}
 ---
+{{- end }}
 apiVersion: v1
 kind: Secret
 metadata:
@@ -24,7 +26,7 @@ kind: Role
 metadata:
   {{- include "distfs.metadata" (list . "server") | nindent 2 }}
 rules:
-  - {apiGroups: [""], resources: [secrets], resourceNames: [{{ .Release.Name }}-cluster], verbs: [get, update]}
+  - {apiGroups: [""], resources: [secrets], resourceNames: [{{ .Release.Name }}-cluster, {{ .Release.Name }}-nodes], verbs: [get, update]}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -76,7 +76,13 @@ spec:
           args: [bash, -c, 'trap exit TERM; sleep infinity & wait']
           {{- else }}
           # At most 3, so that scaling restarts no pod.
-          args: [distfs-csi, server, --secret={{ .Release.Name }}-cluster, --founders={{ min 3 $servers.replicas }}]
+          args:
+            - distfs-csi
+            - server
+            - --secret={{ .Release.Name }}-cluster
+            - --node-secret={{ .Release.Name }}-nodes
+            - {{ printf "--root=%s" .Values.root | quote }}
+            - --founders={{ min 3 $servers.replicas }}
           # 15 minutes: a join waits up to 10 for the other servers.
           startupProbe:
             httpGet: {path: /healthz, port: http}

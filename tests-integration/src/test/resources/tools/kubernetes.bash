@@ -2,7 +2,7 @@
 # Steps of KubernetesIT. Sourced on the node of scripts/one-node-kubernetes, in the checkout.
 set -Eeuo pipefail
 
-readonly CHART=packaging/helm/distfs
+CHART=packaging/helm/distfs
 
 diagnose() {
   echo "failed: $1"
@@ -39,7 +39,7 @@ release() { # install|upgrade OPTION...
   local -a values=(--reset-then-reuse-values)
   [[ $1 != install ]] || values=("--set="{image.repository=localhost/distfs,servers.onePerNode=false,servers.config.capacity=4GiB}
     "--set="controller.sidecars.{provisioner,resizer}=)
-  helm "$1" distfs $CHART "${values[@]}" --wait --timeout 10m "${@:2}"
+  helm "$1" distfs "$CHART" "${values[@]}" --wait --timeout 10m "${@:2}"
 }
 
 uninstall() {

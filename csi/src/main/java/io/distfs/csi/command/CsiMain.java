@@ -9,6 +9,7 @@ import io.distfs.csi.node.NodeService;
 import io.distfs.csi.node.RegistrationService;
 import io.distfs.csi.rpc.Endpoint;
 import io.distfs.csi.rpc.IdentityService;
+import io.distfs.csi.server.NodeAccess;
 import io.distfs.csi.server.SecretClient;
 import io.distfs.csi.server.ServerPod;
 import io.distfs.mount.takeover.KeeperService;
@@ -97,9 +98,7 @@ public final class CsiMain {
       throws IOException, InterruptedException {
     Endpoint socket = parsed("--endpoint", () -> Endpoint.parse(endpoint));
     List<HostPort> addresses = parsed("--servers", () -> HostPort.parseAll(servers));
-    if (!root.isAbsolute() || !root.normalize().equals(root)) {
-      throw invalid("--root", root + " must be an absolute path without '.' or '..'");
-    }
+    requireNormal(root);
     if (key != null) {
       NodeKey _ = NodeKey.load(key);
     }
@@ -182,6 +181,18 @@ public final class CsiMain {
               description = "The existing Secret in which the cluster is recorded.")
           String secret,
       @Option(
+              names = "--node-secret",
+              paramLabel = "NAME",
+              description =
+                  "An existing Secret that gets the key of the nodes. In a new filesystem, that key is scoped to --root.")
+          @Nullable String nodeSecret,
+      @Option(
+              names = "--root",
+              paramLabel = "DIR",
+              defaultValue = "/kubernetes",
+              description = "The controller's --root (default: ${DEFAULT-VALUE}).")
+          Path root,
+      @Option(
               names = "--founders",
               paramLabel = "N",
               defaultValue = "1",
@@ -195,12 +206,20 @@ public final class CsiMain {
               description = "Configuration file (default: ${DEFAULT-VALUE}).")
           Path config)
       throws IOException, InterruptedException {
+    requireNormal(root);
     return new ServerPod(
             new SecretClient(secret),
+            nodeSecret == null ? null : new NodeAccess(new SecretClient(nodeSecret), root),
             Path.of(System.getProperty("distfs.serverLauncher", "distfs-server")),
             config,
             founders)
         .run();
+  }
+
+  private void requireNormal(Path root) {
+    if (!root.isAbsolute() || !root.normalize().equals(root)) {
+      throw invalid("--root", root + " must be an absolute path without '.' or '..'");
+    }
   }
 
   private <T> T parsed(String option, Supplier<T> parser) {

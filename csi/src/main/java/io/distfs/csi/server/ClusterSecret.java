@@ -57,6 +57,10 @@ final class ClusterSecret {
     data.put(key, Base64.getEncoder().encodeToString(value));
   }
 
+  void copy(String key, ClusterSecret from) {
+    data.put(key, from.data.getOrDefault(key, ""));
+  }
+
   void recordCluster(String id) {
     put(CLUSTER, id);
     data.keySet().removeIf(key -> key.startsWith(EMPTY_PREFIX));

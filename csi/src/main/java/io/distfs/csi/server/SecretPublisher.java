@@ -6,17 +6,12 @@ import io.distfs.client.clock.ClientClock;
 import io.distfs.client.clock.Deadline;
 import io.distfs.client.machine.KnownServers;
 import io.distfs.client.machine.Machine;
-import io.distfs.client.vfs.ClientSettings;
 import io.distfs.shared.cluster.HostPort;
-import io.distfs.shared.key.NodeKey;
 import io.distfs.shared.key.Token;
 import io.distfs.shared.message.AdminRequest;
 import io.distfs.shared.message.ClusterState;
-import io.distfs.shared.message.EnrolRequest;
 import io.distfs.shared.message.IssuedToken;
 import io.distfs.shared.message.KeyedServer;
-import io.distfs.shared.transport.ServerTrust;
-import io.distfs.shared.transport.TokenCall;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,15 +27,15 @@ final class SecretPublisher {
   private static final Logger LOG = LoggerFactory.getLogger(SecretPublisher.class);
   private static final Duration TOKEN_LIFE = Duration.ofHours(1);
   private static final Duration TOKEN_RENEWAL = Duration.ofMinutes(20);
-  private static final long ENROLMENT_SECONDS = 60;
 
   private final SecretClient secrets;
   private final String pod;
   private final AdminClient admin;
   private final AccessClient access;
   private final HostPort server;
-  private final Path key;
-  private boolean isEnrolled;
+  private final PendingKey key;
+  private final @Nullable NodeAccess nodes;
+  private final PendingKey nodeKey;
 
   /**
    * Kept between rounds, like the key, so that failed writes do not use up the cluster's tokens.
@@ -49,13 +44,16 @@ final class SecretPublisher {
 
   private record Invitation(String token, List<KeyedServer> servers, Deadline renewal) {}
 
-  SecretPublisher(SecretClient secrets, String pod, HostPort server) throws IOException {
+  SecretPublisher(SecretClient secrets, @Nullable NodeAccess nodes, String pod, HostPort server)
+      throws IOException {
+    this.nodes = nodes;
     this.secrets = secrets;
     this.pod = pod;
     this.server = server;
     this.admin = new AdminClient(List.of(server));
     this.access = new AccessClient(List.of(server));
-    this.key = Files.createTempDirectory("distfs-csi").resolve(ClusterSecret.CLIENT_KEY);
+    this.key = new PendingKey(access, "kubernetes");
+    this.nodeKey = new PendingKey(access, "kubernetes-nodes");
   }
 
   void update() throws IOException {
@@ -72,26 +70,28 @@ final class SecretPublisher {
     if (state.leader() != null && state.map().server(state.answering()) != null) {
       secret.put(ClusterSecret.MEMBER_PREFIX + pod, state.answering().toString());
     }
-    if (state.answering().equals(state.leader()) && !state.local().keyed().isEmpty()) {
+    boolean leads = state.answering().equals(state.leader()) && !state.local().keyed().isEmpty();
+    if (leads) {
       addAccess(secret, state);
     }
     if (secret.isChanged()) {
       secrets.write(secret);
       LOG.info("updated the Secret of cluster {}", cluster);
     }
-    // The Secret has the only copy, so that removing it there brings a new key.
     if (secret.has(ClusterSecret.CLIENT_KEY)) {
-      Files.deleteIfExists(key);
-      isEnrolled = false;
+      key.published();
+    }
+    if (leads && nodes != null) {
+      nodes.update(secret, access, nodeKey);
     }
   }
 
   private void addAccess(ClusterSecret secret, ClusterState state) throws IOException {
     List<KeyedServer> servers = state.local().keyed();
     if (!secret.has(ClusterSecret.CLIENT_KEY)) {
-      secret.put(ClusterSecret.CLIENT_KEY, enrolledKey());
+      secret.put(ClusterSecret.CLIENT_KEY, key.enrolled(null));
     }
-    Path known = Machine.serversBeside(key);
+    Path known = Machine.serversBeside(key.file());
     Files.deleteIfExists(known);
     KnownServers.load(known).learn(state.map().cluster(), servers);
     secret.put(ClusterSecret.SERVER_KEYS, Files.readAllBytes(known));
@@ -114,23 +114,5 @@ final class SecretPublisher {
               Deadline.in(ClientClock.system(), TOKEN_RENEWAL));
     }
     secret.put(ClusterSecret.TOKEN, invitation.token());
-  }
-
-  /**
-   * By a token: a key that the local server admits would be revoked when that server is replaced.
-   */
-  private byte[] enrolledKey() throws IOException {
-    if (!isEnrolled) {
-      Token token =
-          access.newToken(new AdminRequest.MakeToken(Token.Role.MOUNT, ENROLMENT_SECONDS, 1));
-      var _ =
-          TokenCall.show(
-              NodeKey.loadOrMake(key),
-              ServerTrust.user(ClientSettings.SERVER_USER_DEFAULT),
-              token,
-              EnrolRequest.of(token, "kubernetes"));
-      isEnrolled = true;
-    }
-    return Files.readAllBytes(key);
   }
 }

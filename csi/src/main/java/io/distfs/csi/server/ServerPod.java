@@ -25,6 +25,7 @@ public final class ServerPod {
   private static final Duration POLL = Duration.ofSeconds(5);
 
   private final SecretClient secrets;
+  private final @Nullable NodeAccess nodes;
   private final Path launcher;
   private final Path config;
   private final int founders;
@@ -35,9 +36,12 @@ public final class ServerPod {
   /**
    * With the path of {@code distfs-server} and its configuration file.
    *
+   * @param nodes null if the nodes use the cluster's Secret
    * @param founders how many pods, from the first, must be empty before a filesystem is created
    */
-  public ServerPod(SecretClient secrets, Path launcher, Path config, int founders) {
+  public ServerPod(
+      SecretClient secrets, @Nullable NodeAccess nodes, Path launcher, Path config, int founders) {
+    this.nodes = nodes;
     this.founders = founders;
     this.secrets = secrets;
     this.launcher = launcher;
@@ -54,7 +58,7 @@ public final class ServerPod {
       return status;
     }
     Process server = start(List.of(), "");
-    SecretPublisher publisher = new SecretPublisher(secrets, pod, settings.here());
+    SecretPublisher publisher = new SecretPublisher(secrets, nodes, pod, settings.here());
     while (!server.waitFor(POLL)) {
       try {
         publisher.update();
@@ -76,6 +80,9 @@ public final class ServerPod {
           return join(secret);
         }
         if (!secret.has(ClusterSecret.CLUSTER) && mayCreate(secret)) {
+          if (nodes != null) {
+            nodes.requestScope();
+          }
           LOG.info("the Secret records no cluster: creating a new filesystem");
           return start(List.of("init", "--no-start"), "");
         }

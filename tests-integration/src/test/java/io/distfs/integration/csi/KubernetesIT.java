@@ -4,14 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.csi.proto.Volume;
 import io.distfs.integration.harness.BuiltPackages;
+import io.distfs.integration.harness.Checkout;
 import io.distfs.integration.harness.OptionalTool;
+import io.distfs.integration.harness.ReleasedBuild;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -19,17 +24,25 @@ import org.junit.jupiter.api.io.TempDir;
  * working.
  */
 @Tag("full")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class KubernetesIT {
   @TempDir private static Path directory;
   private static OneNodeKubernetes cluster;
+  private static Path image;
 
   @BeforeAll
-  static void install() throws IOException {
+  static void build() throws IOException {
     cluster = new OneNodeKubernetes(directory.resolve("k"));
     OptionalTool.KUBERNETES.require(OneNodeKubernetes.isAvailable());
-    Path image = BuiltPackages.in(directory.resolve("packages"), "--image").image();
+    image = BuiltPackages.in(directory.resolve("packages"), "--image").image();
+    install(Checkout.file(""), image);
+  }
+
+  private static void install(Path sources, Path itsImage) throws IOException {
     cluster.start();
-    cluster.run("ctr images import '%s'; make_disks; release install; healthy".formatted(image));
+    cluster.run(
+        "ctr images import '%s'; make_disks; CHART='%s'/$CHART release install; healthy"
+            .formatted(itsImage, sources));
     try (CsiClient controller = cluster.controller()) {
       Volume volume = controller.create(CsiClient.volume("pvc-1", CsiClient.GIB));
       cluster.run(
@@ -70,6 +83,18 @@ final class KubernetesIT {
       assertThat(cluster.run("! helm template $CHART --set image.repository=r --set " + bad))
           .contains(bad.replaceAll("=.*|\\w+\\.", ""));
     }
+  }
+
+  @Test
+  void aNodesKeyDeletesNoSnapshot() {
+    assertThat(
+            cluster.run(
+                """
+    kubectl exec distfs-server-0 -- distfs keys
+    ! kubectl exec ds/distfs-mount -- distfs snapshot delete /var/lib/distfs-csi/root any 2>&1
+    """))
+        .containsPattern("kubernetes-nodes .* /kubernetes\\n")
+        .contains("lacks the right snapshot-delete");
   }
 
   @Test
@@ -178,5 +203,36 @@ final class KubernetesIT {
                 kubectl exec distfs-server-0 -- distfs verify
                 """))
         .contains("clean");
+  }
+
+  /** Last, because it replaces the cluster with one whose nodes have no scoped key. */
+  @Test
+  @Order(Integer.MAX_VALUE)
+  void aWriterNoticesNoUpgradeFromTheLastRelease() throws IOException {
+    ReleasedBuild release = ReleasedBuild.V0_3_0;
+    cluster.close();
+    install(
+        release.root(),
+        BuiltPackages.of(release, directory.resolve("released"), "--image").image());
+
+    assertThat(
+            cluster.run(
+                """
+                ctr images import '%s'
+                start_writer
+                old=$(pod mount name)
+                release upgrade
+                kubectl wait --for=delete pod/$old --timeout=3m
+                logs mount | grep 'is taken over'
+                advances
+                healthy
+                kubectl exec distfs-server-0 -- distfs upgrade --now
+                restart mount
+                advances
+                finish_writer
+                intact example
+                """
+                    .formatted(image)))
+        .contains("all lines are present");
   }
 }

@@ -13,17 +13,24 @@ public record BuiltPackages(Path debian, Path archive) {
 
   /** Builds both into a folder, without AOT caches unless the options ask for them. */
   public static BuiltPackages in(Path folder, String... options) throws IOException {
+    return build(
+        Checkout.file("package"),
+        folder,
+        Stream.concat(Stream.of("--training", "0"), Stream.of(options)));
+  }
+
+  /** Builds those of a release into a directory. */
+  public static BuiltPackages of(ReleasedBuild release, Path directory, String... options)
+      throws IOException {
+    return build(release.root().resolve("package"), directory, Stream.of(options));
+  }
+
+  private static BuiltPackages build(Path script, Path folder, Stream<String> options)
+      throws IOException {
     Shell.Output built =
         Shell.run(
             BUILD_MAX,
-            Stream.concat(
-                    Stream.of(
-                        Checkout.file("package").toString(),
-                        "--output",
-                        folder.toString(),
-                        "--training",
-                        "0"),
-                    Stream.of(options))
+            Stream.concat(Stream.of(script.toString(), "--output", folder.toString()), options)
                 .toList());
     if (built.status() != 0) {
       throw new AssertionError("./package failed:\n" + built.text());

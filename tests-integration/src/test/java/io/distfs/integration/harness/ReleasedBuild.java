@@ -27,8 +27,13 @@ public enum ReleasedBuild {
     return level;
   }
 
-  /** One of its launchers. The first call builds it, once for all test processes. */
+  /** One of its launchers. */
   public String bin(String name) {
+    return root().resolve("bin").resolve(name).toString();
+  }
+
+  /** Its source tree. The first call builds it, once for all test processes. */
+  public Path root() {
     Path root = Checkout.file("target/released/" + commit);
     Shell.bash(
         BUILD_MAX,
@@ -46,6 +51,6 @@ public enum ReleasedBuild {
         touch built
         """
             .formatted(root, Checkout.file(""), commit));
-    return root.resolve("bin").resolve(name).toString();
+    return root;
   }
 }
