@@ -45,7 +45,7 @@ import picocli.CommandLine.Parameters;
 final class StoresCommand implements Callable<Integer> {
   private static final String ENDPOINT = "Such as https://s3.eu-west-1.amazonaws.com.";
   private static final String CREDENTIALS =
-      "With the lines 'access-key: ...' and 'secret-key: ...'; - for standard input.";
+      "With the lines 'access-key: ...' and 'secret-key: ...', or as the AWS tools save them; - for standard input.";
   private static final String AUTHORITIES =
       "PEM certificates to trust for https, instead of the system's.";
 

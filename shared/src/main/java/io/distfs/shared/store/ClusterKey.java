@@ -5,6 +5,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.ByteString;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
 
 /**
@@ -32,9 +33,17 @@ public record ClusterKey(ByteString bytes) {
         + HexFormat.of().toHexDigits(new Crc32c().of(bytes.asBuffer()));
   }
 
-  /** Reads a {@link SecretFile} with the line of {@link #text}. EINVAL, which quotes none of it. */
+  /**
+   * Reads a {@link SecretFile} with the line of {@link #text}, also as JSON. EINVAL, which quotes
+   * none of it.
+   */
   public static ClusterKey parse(byte[] file) {
-    String line = String.join("\n", SecretFile.lines(file)).toLowerCase(Locale.ROOT);
+    List<String> lines = SecretFile.lines(file);
+    String text =
+        SecretFile.isJson(lines)
+            ? SecretFile.json(lines).map(json -> String.valueOf(json.get("key"))).orElse("")
+            : String.join("\n", lines);
+    String line = text.toLowerCase(Locale.ROOT);
     if (!line.matches(PREFIX + "[0-9a-f]{" + 2 * (BYTES + Integer.BYTES) + "}")) {
       throw new FsException(
           Errno.EINVAL,

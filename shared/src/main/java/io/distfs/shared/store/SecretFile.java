@@ -1,8 +1,14 @@
 package io.distfs.shared.store;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.distfs.shared.config.TypedYaml;
 import io.distfs.shared.input.TypedText;
+import io.distfs.shared.json.JsonText;
+import java.io.IOException;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /** A small text file of secrets, as editors and shells save it. Stateless. */
 public final class SecretFile {
@@ -18,5 +24,18 @@ public final class SecretFile {
         .map(TypedText::bare)
         .filter(line -> !line.isEmpty() && !line.startsWith("#"))
         .toList();
+  }
+
+  static boolean isJson(List<String> lines) {
+    return !lines.isEmpty() && lines.getFirst().startsWith("{");
+  }
+
+  /** Empty if it does not parse. The parser's message is dropped, because it quotes the text. */
+  static Optional<Map<String, Object>> json(List<String> lines) {
+    try {
+      return Optional.of(JsonText.parseObject(String.join("\n", lines).getBytes(UTF_8)));
+    } catch (IOException _) {
+      return Optional.empty();
+    }
   }
 }

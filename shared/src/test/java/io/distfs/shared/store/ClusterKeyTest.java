@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.ByteString;
+import io.distfs.shared.json.JsonText;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class ClusterKeyTest {
@@ -19,6 +21,14 @@ class ClusterKeyTest {
           .isEqualTo(KEY);
     }
     assertThat(ClusterKey.parse(KEY.text().getBytes(StandardCharsets.UTF_16))).isEqualTo(KEY);
+  }
+
+  @Test
+  void aKeyIsReadFromTheJsonOfItsCommand() {
+    assertThat(
+            ClusterKey.parse(
+                JsonText.of(Map.of("key", KEY.text())).getBytes(StandardCharsets.UTF_16)))
+        .isEqualTo(KEY);
   }
 
   @Test

@@ -1,0 +1,59 @@
+package io.distfs.shared.store;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class CredentialsFileTest {
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "---\naccess-key: %s\nsecret-key: %s\n...",
+        "[default]\naws_access_key_id = %s\naws_secret_access_key = %s\n[other]\naws_access_key_id = HUSH",
+        "; mine\n[profile cold] # new\nregion=eu-1\ns3 =\n  use_accelerate_endpoint = true\naws_access_key_id=%s\naws_secret_access_key=%s\n[default]\noutput=json",
+        "AWS_ACCESS_KEY_ID=%s\nAWS_SECRET_ACCESS_KEY=%s\nAWS_SESSION_TOKEN=\nAWS_ENDPOINT_URL=https://host",
+        "#!/bin/sh\nexport AWS_ACCESS_KEY_ID='%s'\nexport AWS_SECRET_ACCESS_KEY=\"%s\"",
+        "set AWS_ACCESS_KEY_ID=%s\nset AWS_SECRET_ACCESS_KEY=%s",
+        "$Env:AWS_ACCESS_KEY_ID=\"%s\"\n$Env:AWS_SECRET_ACCESS_KEY=\"%s\"",
+        "AWSAccessKeyId=%s\nAWSSecretKey=%s",
+        "{\n  \"Version\": 1,\n  \"AccessKeyId\": \"%s\",\n  \"SecretAccessKey\": \"%s\"\n}",
+        "{\"AccessKey\": {\"UserName\": \"u\", \"AccessKeyId\": \"%s\", \"SecretAccessKey\": \"%s\"}}",
+        "Access key ID,Secret access key\n%s,%s\n",
+        "\"Access key ID\";\"Secret access key\"\n\"%s\";\"%s\"\n",
+        "User name,Password,Access key ID,Secret access key,Console login link\nu,,%s,%s,https://host"
+      })
+  void filesOfTheAwsToolsAreRead(String form) {
+    var keys = new StoreCredentials("HUSH1", "HUSH/+2=");
+    String text = form.formatted(keys.accessKey(), keys.secretKey());
+
+    assertThat(StoreCredentials.parse(text.getBytes(UTF_8))).isEqualTo(keys);
+    assertThat(StoreCredentials.parse(text.replace("\n", "\r\n").getBytes(StandardCharsets.UTF_16)))
+        .isEqualTo(keys);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      AWS_ACCESS_KEY_ID=HUSH~AWS_SECRET_ACCESS_KEY=HUSH~AWS_SESSION_TOKEN=HUSH | session token
+      [a]~aws_access_key_id=HUSH~[b]~aws_access_key_id=HUSH | several profiles
+      [default]~aws_access_key_id=HUSH~[b]~aws_secret_access_key=HUSH | no secret-key
+      [default]~role_arn=HUSH | no access-key
+      access-key: HUSH~secret-key: HUSH~HUSH== | unknown line
+      {"AccessKeyId": HUSH} | not valid JSON
+      Access key ID,Secret access key~HUSH,HUSH~HUSH,HUSH | one row
+      Access key ID,Secret access key | one row
+      """)
+  void aRefusalNamesTheCauseButNoKey(String lines, String cause) {
+    assertThatThrownBy(() -> StoreCredentials.parse(lines.replace('~', '\n').getBytes(UTF_8)))
+        .hasMessageContaining(cause)
+        .hasMessageNotContaining("HUSH")
+        .hasNoCause();
+  }
+}
