@@ -15,11 +15,16 @@ import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.store.BackupId;
 import io.distfs.shared.store.BackupRecord;
 import io.distfs.shared.store.BackupState;
+import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Makes one backup, under the store's lock. Not thread-safe. */
 public final class BackupCreation {
+  /** Between the hosts that make backups. */
+  private static final Duration CLOCK_SKEW_MAX = Duration.ofMinutes(1);
+
   private final BackupStore store;
   private final ToolClient client;
   private final BackupListener listener;
@@ -83,8 +88,14 @@ public final class BackupCreation {
     return created;
   }
 
-  /** The newest final one, and the attempts since. */
-  private static List<BackupRecord> parents(List<BackupRecord> earlier) {
+  /**
+   * The newest final one, and the attempts since. One from a clock that was ahead is not the
+   * newest.
+   */
+  private static List<BackupRecord> parents(List<BackupRecord> all) {
+    long latest = Scheduler.current().now().plus(CLOCK_SKEW_MAX).getEpochSecond();
+    List<BackupRecord> earlier =
+        all.stream().sorted(Comparator.comparing(each -> each.id().seconds() <= latest)).toList();
     int from = Math.max(0, earlier.stream().map(BackupRecord::isFinal).toList().lastIndexOf(true));
     return earlier.subList(from, earlier.size());
   }

@@ -9,10 +9,7 @@ import io.distfs.shared.store.ObjectLayout;
 import io.distfs.shared.store.ObjectRequest;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
 
@@ -34,8 +31,10 @@ final class BackupWriter implements AutoCloseable {
   private final Pipeline uploads = new Pipeline();
   private final List<Item> items = new ArrayList<>();
 
-  /** Of the chunk objects that were closed since the last tree object. */
-  private final Map<ObjectName, Integer> lengths = new HashMap<>();
+  private final UploadedChunks chunks = new UploadedChunks();
+
+  /** Of the closed chunk objects. */
+  private final DiskMap lengths = new DiskMap();
 
   private ByteBuffer object = ByteBuffer.allocate(ObjectRequest.BYTES_MAX);
   private int objects;
@@ -59,7 +58,11 @@ final class BackupWriter implements AutoCloseable {
   }
 
   /** The range is for the next {@link #add}. Its object's length is filled in later. */
-  Item.Range store(byte[] data) {
+  Item.Range store(SourceFiles.Data data) {
+    return chunks.store(data, this::append);
+  }
+
+  private Item.Range append(byte[] data) {
     byte[] packed = Zstd.pack(data);
     if (packed.length > object.remaining()) {
       closeObject();
@@ -100,7 +103,7 @@ final class BackupWriter implements AutoCloseable {
   private void closeObject() {
     if (object.position() > 0) {
       ObjectName name = new ObjectName(id, objects++);
-      lengths.put(name, object.position());
+      lengths.put(name.key(), object.position());
       upload(Kind.CHUNKS, name, object.flip());
       object = ByteBuffer.allocate(ObjectRequest.BYTES_MAX);
     }
@@ -113,7 +116,7 @@ final class BackupWriter implements AutoCloseable {
     upload(Kind.TREES, new ObjectName(id, trees++), BackupFormat.encodeTree(items));
     uploads.drain();
     items.clear();
-    lengths.clear();
+
     treeBytes = 0;
     checkpointBytes = Math.max(FIRST_CHECKPOINT_BYTES, 2 * uploadedBytes);
     checkpointNanos = Scheduler.current().nanos();
@@ -127,10 +130,7 @@ final class BackupWriter implements AutoCloseable {
             length,
             sha256,
             new Item.Range(
-                range.object(),
-                Objects.requireNonNull(lengths.get(range.object())),
-                range.from(),
-                range.to()))
+                range.object(), (int) lengths.get(range.object().key()), range.from(), range.to()))
         : item;
   }
 
@@ -142,5 +142,7 @@ final class BackupWriter implements AutoCloseable {
   @Override
   public void close() {
     uploads.close();
+    chunks.close();
+    lengths.close();
   }
 }

@@ -1,5 +1,6 @@
 package io.distfs.client.backup;
 
+import io.distfs.shared.fs.ByteString;
 import java.nio.ByteBuffer;
 import java.util.SplittableRandom;
 
@@ -22,6 +23,11 @@ final class DiskMap implements AutoCloseable {
   record Key(long high, long low) {
     static Key of(long number) {
       return new Key(0, number);
+    }
+
+    static Key ofHash(ByteString sha256) {
+      ByteBuffer bytes = sha256.asBuffer();
+      return new Key(bytes.getLong(), bytes.getLong());
     }
   }
 

@@ -4,7 +4,6 @@ import io.distfs.client.backup.ObjectName.Kind;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.store.BackupRecord;
-import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -56,7 +55,7 @@ final class ParentIndex implements AutoCloseable {
       }
       case Item.Chunk chunk
           when objects.get(chunk.range().object().key()) == chunk.range().objectBytes() -> {
-        chunks.put(key(chunk.sha256()), items.end());
+        chunks.put(DiskMap.Key.ofHash(chunk.sha256()), items.end());
         items.add(chunk);
       }
       case Item.Chunk _ -> skipFile();
@@ -85,17 +84,12 @@ final class ParentIndex implements AutoCloseable {
 
   /** Where this data is stored already, or null. */
   Item.@Nullable Range find(ByteString sha256) {
-    long position = chunks.get(key(sha256));
+    long position = chunks.get(DiskMap.Key.ofHash(sha256));
     return position != DiskMap.ABSENT
             && items.from(position).next() instanceof Item.Chunk chunk
             && chunk.sha256().equals(sha256)
         ? chunk.range()
         : null;
-  }
-
-  private static DiskMap.Key key(ByteString sha256) {
-    ByteBuffer bytes = sha256.asBuffer();
-    return new DiskMap.Key(bytes.getLong(), bytes.getLong());
   }
 
   @Override

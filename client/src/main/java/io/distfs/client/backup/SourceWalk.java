@@ -156,7 +156,7 @@ final class SourceWalk implements AutoCloseable {
             data.offset(),
             data.bytes().length(),
             data.sha256(),
-            known != null ? known : writer.store(data.bytes().toByteArray())));
+            known != null ? known : writer.store(data)));
   }
 
   @Override

@@ -13,6 +13,7 @@ import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.store.BackupId;
+import io.distfs.shared.store.BackupRecord;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -97,6 +98,32 @@ class BackupRoundTripTest {
     assertThat(second.parent()).isEqualTo(first);
     assertThat(second.bytesUploaded()).isLessThan(MIB + 10_000);
     site.assertRestores(second.head().id());
+  }
+
+  @Test
+  void equalDataIsUploadedOnceAlsoAcrossCheckpoints() {
+    byte[] image = new byte[17 * MIB];
+    new Random(7).nextBytes(image);
+    for (String name : List.of("a", "b")) {
+      Vfs.OpenFile file = site.client.create(site.top, FileName.of(name), 0644);
+      site.files.write(file, 0, ByteString.wrap(image));
+      site.files.close(file);
+    }
+
+    BackupCreation.Created created = site.create();
+
+    assertThat(created.head().trees()).isGreaterThan(1);
+    assertThat(created.bytesUploaded()).isLessThan(18L * MIB);
+    site.assertRestores(created.head().id());
+  }
+
+  @Test
+  void aBackupFromTheFutureIsNotTheParentOfAllLaterOnes() {
+    BackupId present = site.create().head().id();
+    var future = new BackupId(present.seconds() + 86_400, 0);
+    store.records.put(future, new BackupRecord(store.id(), future, site.top, 1, true));
+
+    assertThat(site.create().parent()).isEqualTo(present);
   }
 
   @Test
