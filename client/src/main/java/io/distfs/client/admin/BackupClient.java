@@ -5,6 +5,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.StorageClass;
 import io.distfs.shared.id.ClusterId;
+import io.distfs.shared.inspect.Printable;
 import io.distfs.shared.message.StoreChange;
 import io.distfs.shared.runtime.RetryPolicy;
 import io.distfs.shared.store.BackupState;
@@ -36,16 +37,17 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class BackupClient implements BackupStore, AutoCloseable {
-  /** A write is two requests to the store of up to 90 s, and may queue behind others. */
-  private static final Duration CALL_LIMIT = Duration.ofMinutes(5);
+  /** A transfer takes up to 10 minutes on a slow link, and may queue behind others. */
+  private static final Duration CALL_LIMIT = Duration.ofMinutes(15);
 
   private static final Duration OUTAGE_MAX = Duration.ofMinutes(2);
 
   /** Until the store has responded once, no work is lost by giving up. */
   private static final Duration FIRST_OUTAGE_MAX = Duration.ofSeconds(15);
 
-  /** Twice the default session timeout, after which a killed holder's lock ends. */
-  private static final Duration LOCK_WAIT_MAX = Duration.ofSeconds(40);
+  /** No limit: a backup can take days, and the lock of a killed one ends with its session. */
+  private static final RetryPolicy LOCK_WAIT =
+      new RetryPolicy(Set.of(Errno.EBUSY), Duration.ofSeconds(3), RetryPolicy.NO_LIMIT);
 
   private static final Duration PAUSE = Duration.ofMillis(500);
 
@@ -59,7 +61,7 @@ public final class BackupClient implements BackupStore, AutoCloseable {
   private final AdminClient admin;
   private final StorageClass.InStore id;
   private final @Nullable ClusterKey key;
-  private final Consumer<String> onWait;
+  private final Consumer<String> onNotice;
   private final List<Path> sockets;
   private final long index;
   private final AdminCaller caller;
@@ -71,17 +73,17 @@ public final class BackupClient implements BackupStore, AutoCloseable {
    *
    * @param admin stays the caller's
    * @param key opens objects; null for the cluster's own
-   * @param onWait receives the reason for a wait, on any thread
+   * @param onNotice receives the reason for a wait or an unreadable object, on any thread
    */
   public BackupClient(
       AdminClient admin,
       StorageClass.InStore id,
       @Nullable ClusterKey key,
-      Consumer<String> onWait) {
+      Consumer<String> onNotice) {
     this.admin = admin;
     this.id = id;
     this.key = key;
-    this.onWait = onWait;
+    this.onNotice = onNotice;
     sockets = new MaintenanceClient(admin).adminSockets().toList();
     if (sockets.isEmpty()) {
       throw new FsException(
@@ -105,11 +107,11 @@ public final class BackupClient implements BackupStore, AutoCloseable {
 
   @Override
   public void change(StoreChange.OfBackups change) {
-    var _ = retry(Set.of(Errno.EBUSY), LOCK_WAIT_MAX, () -> askLeader(Optional.of(change)));
+    var _ = retry(LOCK_WAIT, "waiting: ", () -> askLeader(Optional.of(change)));
   }
 
   private Optional<BackupState> askLeader(Optional<StoreChange.OfBackups> request) {
-    return retry(PASSING, OUTAGE_MAX, () -> admin.askSocket(AdminRpcs.BACKUP_STATE, request));
+    return outlast(OUTAGE_MAX, () -> admin.askSocket(AdminRpcs.BACKUP_STATE, request));
   }
 
   @Override
@@ -147,7 +149,11 @@ public final class BackupClient implements BackupStore, AutoCloseable {
   @Override
   public Content read(String name, int objectBytes, int from, int to) {
     AdminCall.Response response = send(new ObjectRequest.Read(name, key, objectBytes, from, to));
-    return new Content(ObjectCodec.decodeFinding(response.header()), response.payload());
+    var content = new Content(ObjectCodec.decodeFinding(response.header()), response.payload());
+    if (content.isWithheld()) {
+      onNotice.accept(Printable.of(content.bytes()));
+    }
+    return content;
   }
 
   @Override
@@ -162,8 +168,7 @@ public final class BackupClient implements BackupStore, AutoCloseable {
   private AdminCall.Response send(ObjectRequest request, ByteBuffer payload) {
     ByteBuffer header = ObjectCodec.encodeRequest(new ObjectRequest.Addressed(id, index, request));
     AdminCall.Response response =
-        retry(
-            PASSING,
+        outlast(
             outageMax,
             () -> {
               int tried = socket;
@@ -183,13 +188,20 @@ public final class BackupClient implements BackupStore, AutoCloseable {
     return response;
   }
 
-  private <T> T retry(Set<Errno> retried, Duration limit, Supplier<T> request) {
+  private <T> T outlast(Duration outage, Supplier<T> request) {
+    return retry(
+        new RetryPolicy(PASSING, PAUSE, outage).fromFirstFailure(),
+        "waiting up to " + outage.toSeconds() + " s: ",
+        request);
+  }
+
+  private <T> T retry(RetryPolicy policy, String notice, Supplier<T> request) {
     return AdminRetries.call(
-        new RetryPolicy(retried, PAUSE, limit).fromFirstFailure(),
+        policy,
         request,
         (e, attempt) -> {
           if (attempt == 2) {
-            onWait.accept("waiting up to " + limit.toSeconds() + " s: " + e.detail());
+            onNotice.accept(notice + e.detail());
           }
           return true;
         });

@@ -33,7 +33,7 @@ public record BackupDeletion(BackupStore store, SessionId session) {
       // Another store may be a second way to this bucket, and the listing may omit its backups.
       if (each.store().equals(store.id())
           || heads.containsKey(each.id())
-          || repository.head(ObjectName.firstHead(each.id())).isPresent()) {
+          || repository.has(Kind.HEADS, ObjectName.firstHead(each.id()))) {
         kept.put(each.id(), each.trees());
       }
     }

@@ -18,10 +18,15 @@ public interface BackupStore {
   /** Requests that one command has in flight. */
   int PARALLEL_MAX = 4;
 
-  /** The result of a read; without bytes unless it is intact. */
+  /** The result of a read. The bytes are the plaintext only if it is intact. */
   record Content(ObjectRequest.Finding finding, ByteString bytes) {
     boolean isIntact() {
       return finding == ObjectRequest.Finding.INTACT;
+    }
+
+    /** Whether the store gives no part of the object. The bytes then say why. */
+    public boolean isWithheld() {
+      return !isIntact() && bytes.length() > 0;
     }
   }
 
@@ -31,7 +36,7 @@ public interface BackupStore {
   /** Includes every change that was acknowledged before the call. */
   BackupState state();
 
-  /** Commits a change. Taking the lock waits a bounded time for its holder. */
+  /** Commits a change. Taking the lock waits for its holder. */
   void change(StoreChange.OfBackups change);
 
   /** The clusters that have objects in the store. */
@@ -40,7 +45,7 @@ public interface BackupStore {
   /** Visits the names that begin like this, with their plaintext lengths. May be stale. */
   void list(String start, ObjIntConsumer<String> visitor);
 
-  /** Writes an object, and reads it back. A name must never get a second content. */
+  /** Writes an object. A name must never get a second content. */
   void write(String name, ByteBuffer content);
 
   /** See {@link ObjectRequest.Read}. */

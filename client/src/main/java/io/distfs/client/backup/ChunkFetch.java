@@ -70,6 +70,7 @@ record ChunkFetch(Repository repository) {
         }
       }
     } else if (content.finding() == ObjectRequest.Finding.DAMAGED
+        && !content.isWithheld()
         && group.size() > 1
         && from / ObjectLayout.FRAME_BYTES < (to - 1) / ObjectLayout.FRAME_BYTES) {
       // Frames are authenticated singly, so the others may be intact.

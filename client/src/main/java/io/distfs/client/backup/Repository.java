@@ -3,6 +3,7 @@ package io.distfs.client.backup;
 import io.distfs.client.backup.ObjectName.Kind;
 import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.store.BackupId;
+import io.distfs.shared.store.ObjectRequest;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -44,6 +45,11 @@ record Repository(BackupStore store, ClusterId cluster) {
   /** Empty if it is missing, or the key does not open it. */
   Optional<Head> head(ObjectName name) {
     return read(Kind.HEADS, name).map(bytes -> BackupFormat.decodeHead(name.backup(), bytes));
+  }
+
+  /** Also if it is damaged. */
+  boolean has(Kind kind, ObjectName name) {
+    return store.read(path(kind, name)).finding() != ObjectRequest.Finding.MISSING;
   }
 
   /** Empty if it is missing or damaged. */

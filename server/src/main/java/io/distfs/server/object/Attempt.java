@@ -6,7 +6,9 @@ import io.distfs.shared.runtime.ThreadKind;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * One try of a request, on a virtual thread that the caller watches. Used once.
@@ -17,12 +19,21 @@ import java.util.concurrent.TimeoutException;
 final class Attempt {
   private static final ScopedValue<Attempt> CURRENT = ScopedValue.newInstance();
 
+  /** A transfer that is at least this fast never reaches its deadline. */
+  private static final long BYTES_PER_SECOND_MIN = 8 << 10;
+
   private final Scheduler scheduler = Scheduler.current();
   private final int earlierErrors;
-  private volatile long progressNanos = scheduler.nanos();
+  private final int earlierStalls;
+  private final long startNanos = scheduler.nanos();
+  private final AtomicLong movedBytes = new AtomicLong();
+  private volatile long progressNanos = startNanos;
+  private volatile Duration stallMax;
 
-  Attempt(int earlierErrors) {
+  Attempt(int earlierErrors, int earlierStalls, Duration stallMax) {
     this.earlierErrors = earlierErrors;
+    this.earlierStalls = earlierStalls;
+    this.stallMax = stallMax;
   }
 
   /** The attempt that the calling thread runs. */
@@ -35,23 +46,32 @@ final class Attempt {
     return earlierErrors;
   }
 
-  void noteProgress() {
+  /** Whether an attempt of the same request has timed out. */
+  boolean followsStall() {
+    return earlierStalls > 0;
+  }
+
+  /** Replaces the limit for the time without progress. */
+  void allowStall(Duration longer) {
+    stallMax = longer;
+  }
+
+  void noteProgress(int bytes) {
+    movedBytes.addAndGet(bytes);
     progressNanos = scheduler.nanos();
   }
 
   /**
-   * Runs the request until it ends, moves no byte for {@code stallMax}, or reaches the deadline.
-   * Its failure is thrown as {@link Futures#unchecked} returns it.
+   * Runs the request until it ends, stalls, or reaches the deadline, which each byte postpones. Its
+   * failure is thrown as {@link Futures#unchecked} returns it.
    */
-  <T> T run(Callable<T> request, Duration stallMax, long deadlineNanos)
-      throws InterruptedException, TimeoutException {
+  <T> T run(Callable<T> request, long deadlineNanos) throws InterruptedException, TimeoutException {
     FutureTask<T> task =
         new FutureTask<>(() -> ScopedValue.where(CURRENT, this).call(request::call));
     scheduler.start(ThreadKind.VIRTUAL, "distfs-s3", task);
     try {
       while (true) {
-        long now = scheduler.nanos();
-        long leftNanos = Math.min(deadlineNanos - now, progressNanos - now + stallMax.toNanos());
+        long leftNanos = leftNanos(deadlineNanos);
         try {
           return Futures.get(task, leftNanos, Futures::unchecked);
         } catch (TimeoutException e) {
@@ -63,5 +83,15 @@ final class Attempt {
     } finally {
       task.cancel(true);
     }
+  }
+
+  private long leftNanos(long deadlineNanos) {
+    long now = scheduler.nanos();
+    long progress = progressNanos;
+    long earnedNanos = TimeUnit.SECONDS.toNanos(movedBytes.get() / BYTES_PER_SECOND_MIN);
+    // An upload shows no progress while the socket's buffer drains, which is slow on a slow link.
+    long drainNanos = Math.min(earnedNanos, (progress - startNanos) / 2);
+    return Math.min(
+        deadlineNanos - now + earnedNanos, progress - now + stallMax.toNanos() + drainNanos);
   }
 }

@@ -8,13 +8,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * A bucket of objects. Thread-safe and blocking; every call is bounded in time.
  *
- * <p>Calls throw {@link FsException}: ENOENT only if the store states that the key is absent,
- * EACCES if it rejects the request, EHOSTDOWN without a usable response, and EINTR, with the
- * thread's flag set, on an interrupt. A failed or retried put or delete may still take effect
- * later.
+ * <p>Calls throw {@link FsException}: ENOENT only if the store states that the key is absent, EIO
+ * if it states that the object is archived, EACCES if it rejects the request, EHOSTDOWN without a
+ * usable response, and EINTR, with the thread's flag set, on an interrupt. A failed or retried put
+ * or delete may still take effect later.
  */
 public interface ObjectStore extends AutoCloseable {
-  /** Stores the remaining bytes, a few MiB at most. The buffer's position is unchanged. */
+  /**
+   * Stores the remaining bytes, a few MiB at most, with a checksum for the store to verify. The
+   * buffer's position is unchanged.
+   */
   void put(String key, ByteBuffer bytes);
 
   /** A range in a heap buffer, by one request; shorter or empty if the object ends earlier. */
@@ -32,7 +35,9 @@ public interface ObjectStore extends AutoCloseable {
   @Override
   void close();
 
-  /** An object's whole key and its size. */
+  /**
+   * An object's whole key and its size, which is 0 for one in an archive that reads cannot reach.
+   */
   record Entry(String key, long bytes) {}
 
   /** Part of a listing, possibly empty. Only on the last page {@code next} is null. */

@@ -59,7 +59,8 @@ final class Retries {
     for (int index = 0; ; index++) {
       Throwable failure;
       try {
-        return new Attempt(index - stalls).run(request, STALLS_MAX.get(stalls), deadlineNanos);
+        return new Attempt(index - stalls, stalls, STALLS_MAX.get(stalls))
+            .run(request, deadlineNanos);
       } catch (TimeoutException e) {
         stalls++;
         failure = e;

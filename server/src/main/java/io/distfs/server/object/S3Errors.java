@@ -18,7 +18,11 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
  * <p>A response can echo the access key, so neither its text nor the SDK's exception is passed on.
  */
 final class S3Errors {
-  private static final Pattern CODE = Pattern.compile("\\p{Alnum}{1,64}");
+  /** Stands for the code of a refused upload whose response had no body. */
+  static final String UPLOAD_REFUSED = "UploadRefused";
+
+  private static final Pattern CODE = Pattern.compile("[\\p{Alnum}.]{1,64}");
+  private static final int INSUFFICIENT_STORAGE = 507;
   private static final int CAUSES_MAX = 10;
   private static final String NOT_S3 =
       "the response is not valid S3; check the endpoint and its port";
@@ -60,12 +64,23 @@ final class S3Errors {
     boolean echoes =
         code.contains(access.credentials().accessKey())
             || code.contains(access.credentials().secretKey());
-    String seen = " (HTTP " + status + (code.isEmpty() || echoes ? "" : " " + code) + ")";
-    if (isTransient(status, code)) {
+    String seen =
+        " (HTTP "
+            + status
+            + (code.isEmpty() || echoes || code.equals(UPLOAD_REFUSED) ? "" : " " + code)
+            + ")";
+    if (status == INSUFFICIENT_STORAGE || code.endsWith("QuotaExceeded")) {
+      return error(
+          Errno.EACCES, action, "the store is full; free space there, or raise its quota" + seen);
+    }
+    if (response.isThrottlingException() || isTransient(status, code)) {
       return error(Errno.EHOSTDOWN, action, "the store is unavailable; try again later" + seen);
     }
     if (status == 404 && code.equals("NoSuchKey")) {
       return error(Errno.ENOENT, action, "the object does not exist");
+    }
+    if (code.equals("InvalidObjectState")) {
+      return error(Errno.EIO, action, "the object is archived; restore it in the store" + seen);
     }
     boolean denied = status == 401 || status == 403;
     if (code.isEmpty() && !denied) {
@@ -79,7 +94,8 @@ final class S3Errors {
       case "RequestTimeout",
           "IncompleteBody",
           "OperationAborted",
-          "SlowDown",
+          "PriorRequestNotComplete",
+          "KMS.ThrottlingException",
           "InternalError",
           "BadDigest",
           "XAmzContentSHA256Mismatch" ->
@@ -100,7 +116,10 @@ final class S3Errors {
           "IllegalLocationConstraintException",
           "InvalidRegion" ->
           "the region does not match; use the bucket's region and its endpoint";
-      case "InvalidObjectState" -> "the object is archived; restore it in the store";
+      case UPLOAD_REFUSED ->
+          "uploads are refused; check the store's free space, its KMS key, and the permissions of the credentials";
+      case String kms when kms.startsWith("KMS.") ->
+          "the store cannot use its KMS key; check that the key is enabled, and its policy";
       default -> denied ? DENIED : "the request is rejected; check the store's log and the clock";
     };
   }

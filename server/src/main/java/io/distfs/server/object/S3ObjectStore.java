@@ -6,19 +6,28 @@ import io.distfs.shared.store.StoreAccess;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.http.SdkHttpResponse;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.ObjectStorageClass;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.services.s3.model.S3Object;
 
 /**
  * A bucket of an S3-compatible store. Thread-safe.
@@ -28,6 +37,10 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
  */
 public final class S3ObjectStore implements ObjectStore {
   private static final int PAGE_KEYS_MAX = 1000;
+  private static final int SLOW_PAGE_KEYS_MAX = 100;
+  private static final Duration SLOW_PAGE_WAIT = Duration.ofSeconds(60);
+  private static final Set<ObjectStorageClass> ARCHIVES =
+      Set.of(ObjectStorageClass.GLACIER, ObjectStorageClass.DEEP_ARCHIVE);
   private static final int DIRECTORIES_MAX = 100_000;
   private static final Pattern CONTENT_RANGE =
       Pattern.compile("bytes (\\d{1,18})-(\\d{1,18})/(\\d{1,18})");
@@ -36,6 +49,12 @@ public final class S3ObjectStore implements ObjectStore {
   private final S3Client client;
   private final S3Errors errors;
   private final Retries retries;
+
+  /**
+   * The token with which the last slow listing continues, so that its pages do not each time out
+   * first.
+   */
+  private volatile @Nullable String slowToken;
 
   /**
    * Sends no request.
@@ -54,7 +73,8 @@ public final class S3ObjectStore implements ObjectStore {
   public void put(String key, ByteBuffer bytes) {
     // A copy, because an abandoned attempt may outlive the caller's buffer.
     RequestBody body = RequestBody.fromRemainingByteBuffer(bytes.duplicate());
-    retries.call("write " + key, () -> putOnce(key, body));
+    String md5 = md5(bytes.duplicate());
+    retries.call("write " + key, () -> putOnce(key, body, md5));
   }
 
   @Override
@@ -73,7 +93,7 @@ public final class S3ObjectStore implements ObjectStore {
           ListObjectsV2Response page = listOnce(prefix, null, token);
           return new Page(
               page.contents().stream()
-                  .map(object -> new Entry(object.key(), object.size()))
+                  .map(object -> new Entry(object.key(), readableBytes(object)))
                   .toList(),
               next(page));
         });
@@ -119,8 +139,8 @@ public final class S3ObjectStore implements ObjectStore {
    * second attempt asks first, by "Expect". The others save that round trip, and work with stores
    * that lack the feature.
    */
-  private String putOnce(String key, RequestBody body) {
-    var request = PutObjectRequest.builder().bucket(bucket).key(key);
+  private String putOnce(String key, RequestBody body, String md5) throws IOException {
+    var request = PutObjectRequest.builder().bucket(bucket).key(key).contentMD5(md5);
     boolean asksFirst = Attempt.current().earlierErrors() % 2 == 1;
     if (asksFirst) {
       request.overrideConfiguration(extra -> extra.putHeader("Expect", "100-continue"));
@@ -133,9 +153,30 @@ public final class S3ObjectStore implements ObjectStore {
       if (asksFirst && e.statusCode() < 405 && S3Errors.code(e).isEmpty()) {
         // The JDK discards the body of that refusal. A listing throws with the error code.
         listOnce(key, null, null);
+        // The store works, so it objects to uploads.
+        throw e.toBuilder()
+            .awsErrorDetails(AwsErrorDetails.builder().errorCode(S3Errors.UPLOAD_REFUSED).build())
+            .build();
       }
       throw e;
     }
+  }
+
+  /** The one checksum that all stores know. Amazon S3 requires one under Object Lock. */
+  private static String md5(ByteBuffer bytes) {
+    try {
+      MessageDigest digest = MessageDigest.getInstance("MD5");
+      digest.update(bytes);
+      return Base64.getEncoder().encodeToString(digest.digest());
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("this Java runtime lacks MD5", e);
+    }
+  }
+
+  private static long readableBytes(S3Object object) {
+    return object.storageClass() != null && ARCHIVES.contains(object.storageClass())
+        ? 0
+        : object.size();
   }
 
   private byte[] getOnce(String key, int offset, int length) throws IOException {
@@ -170,8 +211,18 @@ public final class S3ObjectStore implements ObjectStore {
     }
   }
 
+  /**
+   * Some stores list a large prefix slowly. One that responds to a read gets smaller pages and more
+   * time.
+   */
   private ListObjectsV2Response listOnce(
-      String prefix, @Nullable String delimiter, @Nullable String token) {
+      String prefix, @Nullable String delimiter, @Nullable String token) throws IOException {
+    Attempt attempt = Attempt.current();
+    boolean isSlow = attempt.followsStall() || (token != null && token.equals(slowToken));
+    if (isSlow) {
+      requireResponse(prefix + "ping");
+      attempt.allowStall(SLOW_PAGE_WAIT);
+    }
     ListObjectsV2Response page =
         client.listObjectsV2(
             list ->
@@ -179,11 +230,22 @@ public final class S3ObjectStore implements ObjectStore {
                     .prefix(prefix)
                     .delimiter(delimiter)
                     .continuationToken(token)
-                    .maxKeys(PAGE_KEYS_MAX));
+                    .maxKeys(isSlow ? SLOW_PAGE_KEYS_MAX : PAGE_KEYS_MAX));
     requireS3(page.isTruncated() != null);
     String next = next(page);
     requireS3(!page.isTruncated() || (next != null && !next.isEmpty() && !next.equals(token)));
+    if (isSlow) {
+      slowToken = next;
+    }
     return page;
+  }
+
+  private void requireResponse(String key) throws IOException {
+    try {
+      byte[] _ = getOnce(key, 0, 1);
+    } catch (NoSuchKeyException _) {
+      // That is a response.
+    }
   }
 
   private SdkHttpResponse deleteOnce(String key) {

@@ -28,7 +28,7 @@ final class WatchedHttpClient implements SdkHttpClient {
         .contentStreamProvider()
         .ifPresent(body -> watched.contentStreamProvider(() -> new Body(body.newStream())));
     ExecutableHttpRequest prepared = http.prepareRequest(watched.build());
-    Attempt.current().noteProgress();
+    Attempt.current().noteProgress(0);
     return new ExecutableHttpRequest() {
       @Override
       public HttpExecuteResponse call() throws IOException {
@@ -48,7 +48,7 @@ final class WatchedHttpClient implements SdkHttpClient {
   }
 
   private static HttpExecuteResponse watch(HttpExecuteResponse response) {
-    Attempt.current().noteProgress();
+    Attempt.current().noteProgress(0);
     var watched = HttpExecuteResponse.builder().response(response.httpResponse());
     response
         .responseBody()
@@ -78,7 +78,7 @@ final class WatchedHttpClient implements SdkHttpClient {
       if (readBytes > BODY_BYTES_MAX) {
         throw new IOException("a body exceeds " + BODY_BYTES_MAX + " bytes");
       }
-      attempt.noteProgress();
+      attempt.noteProgress(Math.max(count, 0));
       return count;
     }
 

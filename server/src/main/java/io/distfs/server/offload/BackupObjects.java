@@ -1,5 +1,7 @@
 package io.distfs.server.offload;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.distfs.rules.query.StateFacts;
 import io.distfs.server.object.ObjectStore;
 import io.distfs.shared.error.Errno;
@@ -15,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
@@ -41,7 +44,7 @@ public record BackupObjects(StoreContext context) {
               bucket.directories().stream().map(name -> new ObjectStore.Entry(name, 0)).toList(),
               "");
       case ObjectRequest.Write(String name) -> {
-        bucket.write(ownKey(), changeable(addressed.store(), name), ByteBuffer.wrap(payload));
+        bucket.upload(ownKey(), changeable(addressed.store(), name), ByteBuffer.wrap(payload));
         yield Reply.of(ByteBuffer.allocate(0));
       }
       case ObjectRequest.Delete(String name) -> {
@@ -58,11 +61,27 @@ public record BackupObjects(StoreContext context) {
         isWhole
             ? ObjectRequest.BYTES_MAX
             : Math.min(read.objectBytes(), Math.ceilDiv(read.to(), FRAME) * FRAME);
-    ByteBuffer sealed =
-        bucket.readSealed(
-            valid(read.name()),
-            ObjectLayout.sealedBytes(from),
-            ObjectLayout.sealedBytes(to - from));
+    String name = valid(read.name());
+    int offset = ObjectLayout.sealedBytes(from);
+    ByteBuffer sealed;
+    try {
+      sealed =
+          bucket
+              .readOrGiveUp(
+                  name,
+                  offset,
+                  () ->
+                      Optional.ofNullable(
+                          bucket.readSealed(name, offset, ObjectLayout.sealedBytes(to - from))))
+              .orElse(null);
+    } catch (FsException e) {
+      if (e.errno() != Errno.EIO) {
+        throw e;
+      }
+      return new Reply(
+          ObjectCodec.encodeFinding(ObjectRequest.Finding.DAMAGED),
+          Payload.of(UTF_8.encode(e.detail())));
+    }
     if (sealed == null) {
       return Reply.of(ObjectCodec.encodeFinding(ObjectRequest.Finding.MISSING));
     }

@@ -3,12 +3,14 @@ package io.distfs.server.offload;
 import io.distfs.server.object.ObjectStore;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.store.ClusterKey;
 import io.distfs.shared.store.ObjectLayout;
 import io.distfs.shared.store.Store;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -20,9 +22,18 @@ public final class Bucket implements AutoCloseable {
   /** At a time, from one server. */
   public static final int REQUESTS_MAX = 16;
 
+  /** So often an object must fail beside another that is read, before it counts as damaged. */
+  private static final int FAILURES_MIN = 3;
+
+  private static final long FAILURE_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final String PING = "ping";
+
   private final Store store;
   private final ObjectStore client;
   private final Semaphore requests = new Semaphore(REQUESTS_MAX, true);
+
+  /** The object that was read last. It tells the failure of another from an outage. */
+  private volatile String witness = PING;
 
   Bucket(Store store, ObjectStore client) {
     this.store = store;
@@ -37,7 +48,22 @@ public final class Bucket implements AutoCloseable {
   public void write(ClusterKey key, String name, ByteBuffer plain) {
     ByteBuffer sealed = new ObjectCipher(key, name, plain.remaining()).seal(plain);
     run(() -> client.put(store.key(name), sealed));
-    if (!read(key, name, plain.remaining(), 0, plain.remaining()).equals(plain)) {
+    requireEqual(name, plain, read(key, name, plain.remaining(), 0, plain.remaining()));
+  }
+
+  /**
+   * Encrypts and writes an object, and leaves its verification to the store's checksum: providers
+   * charge for downloads.
+   */
+  void upload(ClusterKey key, String name, ByteBuffer plain) {
+    var cipher = new ObjectCipher(key, name, plain.remaining());
+    ByteBuffer sealed = cipher.seal(plain);
+    requireEqual(name, plain, cipher.open(0, plain.remaining(), sealed));
+    run(() -> client.put(store.key(name), sealed));
+  }
+
+  private static void requireEqual(String name, ByteBuffer plain, ByteBuffer decrypted) {
+    if (!decrypted.equals(plain)) {
       throw new FsException(
           Errno.EIO, "object " + name + " was encrypted wrongly; test this server's memory");
     }
@@ -55,12 +81,7 @@ public final class Bucket implements AutoCloseable {
           .open(
               from,
               to,
-              call(
-                  () ->
-                      client.get(
-                          store.key(name),
-                          ObjectLayout.sealedBytes(from),
-                          ObjectLayout.sealedBytes(to - from))));
+              get(name, ObjectLayout.sealedBytes(from), ObjectLayout.sealedBytes(to - from)));
     } catch (FsException e) {
       throw e.errno() == Errno.ENOENT
           ? new FsException(
@@ -72,13 +93,63 @@ public final class Bucket implements AutoCloseable {
   /** A range of an object as it is stored; null if the object is missing. */
   @Nullable ByteBuffer readSealed(String name, int offset, int length) {
     try {
-      return call(() -> client.get(store.key(name), offset, length));
+      return get(name, offset, length);
     } catch (FsException e) {
       if (e.errno() != Errno.ENOENT) {
         throw e;
       }
       return null;
     }
+  }
+
+  private ByteBuffer get(String name, int offset, int length) {
+    ByteBuffer bytes = call(() -> client.get(store.key(name), offset, length));
+    witness = name;
+    return bytes;
+  }
+
+  /**
+   * Runs a read of one object for work that must get past it. EIO also if the store keeps failing
+   * for that object while it serves another. Mounts wait instead, since the failure may yet pass.
+   *
+   * @param offset where the read begins in the stored object
+   */
+  <T> T readOrGiveUp(String name, int offset, Supplier<T> read) {
+    try {
+      return read.get();
+    } catch (FsException e) {
+      if (!isInconclusive(e)) {
+        throw e;
+      }
+      for (int failures = 0; ; failures++) {
+        String other = witness;
+        ByteBuffer _ = readSealed(other.equals(name) ? PING : other, 0, 1); // throws an outage
+        if (failures == FAILURES_MIN) {
+          throw new FsException(Errno.EIO, e.detail() + "; other objects are readable", e);
+        }
+        Scheduler.current().parkNanos(FAILURE_PAUSE_NANOS);
+        if (responds(name, offset)) {
+          return read.get();
+        }
+      }
+    }
+  }
+
+  /** For one byte, like the witness: a poor link fails only the long transfers. */
+  private boolean responds(String name, int offset) {
+    try {
+      ByteBuffer _ = readSealed(name, offset, 1);
+      return true;
+    } catch (FsException e) {
+      if (!isInconclusive(e)) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
+  private static boolean isInconclusive(FsException failure) {
+    return failure.errno() == Errno.EHOSTDOWN || failure.errno() == Errno.EACCES;
   }
 
   /** The directories directly below the prefix, each with its final slash. */
@@ -109,8 +180,7 @@ public final class Bucket implements AutoCloseable {
   void ping() {
     try {
       ByteBuffer _ =
-          client.get(
-              store.key("ping"), 0, 1); // providers charge far less for it than for a listing
+          client.get(store.key(PING), 0, 1); // providers charge far less for it than for a listing
     } catch (FsException e) {
       if (e.errno() != Errno.ENOENT) {
         throw e;

@@ -1,5 +1,6 @@
 package io.distfs.server.offload;
 
+import io.distfs.rules.row.Level;
 import io.distfs.rules.row.StorageTable;
 import io.distfs.rules.row.StoreRecord;
 import io.distfs.rules.row.StoreTable;
@@ -95,6 +96,11 @@ public record StoreCommands(
 
   private void put(Store store) {
     store.validate();
+    if (store.access().hasTenant() && context.cluster().state().level() < Level.SCALE) {
+      throw new FsException(
+          Errno.EINVAL,
+          "earlier versions reject a bucket of a tenant; upgrade all servers, then run 'distfs upgrade --now'");
+    }
     boolean isUnused;
     try (Bucket bucket = context.buckets().connect(store)) {
       probe(bucket);

@@ -13,6 +13,7 @@ import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.store.ClusterKey;
 import io.distfs.shared.store.ObjectLayout;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,6 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -52,7 +54,7 @@ record StoreListing(StoreContext context, Bucket bucket) {
         rows ->
             rows.stream()
                 .filter(row -> !row.isListed && !row.at.isBad())
-                .filter(row -> missing.get() > 0 || isDamaged(row))
+                .filter(row -> !isPresent(row) && (missing.get() > 0 || isDamaged(row)))
                 .forEach(_ -> missing.incrementAndGet()),
         _ -> {});
     return missing.get();
@@ -60,30 +62,38 @@ record StoreListing(StoreContext context, Bucket bucket) {
 
   /** Reads the object. An outage is thrown, and a block that was freed meanwhile is not damaged. */
   boolean isDamaged(Row row) {
-    Errno result = read(row);
-    if (result
-        == Errno
-            .EACCES) { // such as an archived object, if the store accepts other requests around it
-      bucket.ping();
-      result = read(row);
-      bucket.ping();
-    }
-    return result != Errno.OK && context.table(table -> table.isReferenced(row.at.object()));
-  }
-
-  private Errno read(Row row) {
     ClusterKey key = context.table(table -> Objects.requireNonNull(table.key()));
     int length = row.block.length();
+    String name = row.at.object().name();
+    BooleanSupplier matches =
+        () ->
+            new Crc32c().ofBlock(bucket.read(key, name, length, 0, length)) == row.block.checksum();
+    return !passes(name, 0, matches) && context.table(table -> table.isReferenced(row.at.object()));
+  }
+
+  /**
+   * Whether the object has its size, by the listing or else by its last byte. Some stores list in
+   * no order, so that most objects seem unlisted.
+   */
+  boolean isPresent(Row row) {
+    int last = ObjectLayout.sealedBytes(row.block.length()) - 1;
+    String name = row.at.object().name();
+    return row.isListed
+        || passes(
+            name,
+            last,
+            () ->
+                bucket.readSealed(name, last, 2) instanceof ByteBuffer end && end.remaining() == 1);
+  }
+
+  private boolean passes(String name, int offset, BooleanSupplier check) {
     try {
-      return new Crc32c().ofBlock(bucket.read(key, row.at.object().name(), length, 0, length))
-              == row.block.checksum()
-          ? Errno.OK
-          : Errno.EIO;
+      return bucket.readOrGiveUp(name, offset, check::getAsBoolean);
     } catch (FsException e) {
-      if (e.errno() != Errno.EIO && e.errno() != Errno.EACCES) {
+      if (e.errno() != Errno.EIO) {
         throw e;
       }
-      return e.errno();
+      return false;
     }
   }
 

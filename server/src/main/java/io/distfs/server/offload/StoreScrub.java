@@ -160,7 +160,16 @@ final class StoreScrub {
   private void checkAll(List<StoreListing.Row> rows) {
     Predicate<StoreListing.Row> isRead = row -> reads || row.at().isBad() || !row.isListed();
     rows.stream().filter(isRead.negate()).forEach(row -> count(row.block()));
-    context.forEach(store, rows.stream().filter(isRead).toList(), this::check);
+    context.forEach(
+        store,
+        rows.stream().filter(isRead).toList(),
+        row -> {
+          if (reads || row.at().isBad() || !listing().isPresent(row)) {
+            check(row);
+          } else {
+            count(row.block());
+          }
+        });
   }
 
   /** Reads one object, and records the finding in its row. */

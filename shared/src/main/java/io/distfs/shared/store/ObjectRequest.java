@@ -46,7 +46,10 @@ public sealed interface ObjectRequest {
   enum Finding {
     INTACT,
     MISSING,
-    /** Altered, or written with another key. */
+    /**
+     * Altered, or written with another key. Or the store does not give it, and the payload says
+     * why.
+     */
     DAMAGED
   }
 

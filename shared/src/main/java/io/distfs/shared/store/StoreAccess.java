@@ -33,7 +33,7 @@ public record StoreAccess(
   private static final Pattern REGION = Pattern.compile("\\p{Alnum}[\\p{Alnum}-]{0,62}");
 
   /** Wider than Amazon's rule for new buckets, which other stores and old buckets do not follow. */
-  private static final Pattern BUCKET = Pattern.compile("\\p{Alnum}[\\w.-]{2,254}");
+  private static final Pattern BUCKET = Pattern.compile("(\\w{1,64}:)?\\p{Alnum}[\\w.-]{2,254}");
 
   /**
    * Checks the form of every field, without network access.
@@ -50,6 +50,9 @@ public record StoreAccess(
     require(
         BUCKET.matcher(bucket).matches(),
         "the bucket is invalid; give only its name, 3 to 255 letters, digits, '.', '_' and '-'");
+    require(
+        !(hasTenant() && virtualHost),
+        "a bucket of a tenant cannot be part of a host name; omit --virtual-host");
     require(
         caPem.getBytes(UTF_8).length <= CA_BYTES_MAX,
         "the CA file is larger than 64 KiB; give only the certificates of the store's CA");
@@ -80,6 +83,11 @@ public record StoreAccess(
     } catch (CertificateException e) {
       throw new FsException(Errno.EINVAL, problem, e);
     }
+  }
+
+  /** Whether the bucket is named {@code TENANT:BUCKET}, as Ceph allows. */
+  public boolean hasTenant() {
+    return bucket.contains(":");
   }
 
   private boolean hasValidEndpoint() {

@@ -20,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ServerSocketFactory;
@@ -64,6 +65,8 @@ public final class FaultyProxy implements AutoCloseable {
   private final AtomicReference<CountDownLatch> healed =
       new AtomicReference<>(new CountDownLatch(1));
 
+  private volatile Predicate<String> isBroken = _ -> false;
+
   public FaultyProxy(S3Server server) {
     this(server, ServerSocketFactory.getDefault());
   }
@@ -104,7 +107,13 @@ public final class FaultyProxy implements AutoCloseable {
     plan.set(new Plan(fault, times));
   }
 
+  /** Until {@link #heal}, responds with 503 to each request whose first line has that part. */
+  public void breakPath(String pathPart) {
+    isBroken = line -> line.contains(pathPart);
+  }
+
   public void heal() {
+    isBroken = _ -> false;
     plan.set(HEALTHY);
     healed.getAndSet(new CountDownLatch(1)).countDown();
   }
@@ -124,7 +133,12 @@ public final class FaultyProxy implements AutoCloseable {
       String head = readHead(client.getInputStream());
       CountDownLatch healing = Objects.requireNonNull(healed.get());
       Plan now = plan.getAndUpdate(old -> new Plan(old.fault(), Math.max(0, old.times() - 1)));
-      requests.add(head.substring(0, head.indexOf('\r')));
+      String line = head.substring(0, head.indexOf('\r'));
+      requests.add(line);
+      if (isBroken.test(line)) {
+        respond(client, head, 503, error("SlowDown"));
+        return;
+      }
       if (now.times() == 0) {
         forward(client, head, false);
         return;

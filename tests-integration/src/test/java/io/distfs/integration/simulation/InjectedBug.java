@@ -232,7 +232,10 @@ record InjectedBug(String name, List<SourceEdit> edits, Supplier<ServerParts> pa
             "AN_OBJECT_IS_NOT_READ_BACK",
             List.of(
                 new SourceEdit(
-                    "server", "server/offload/Bucket", "if (!read(", "if (false && !read("))),
+                    "server",
+                    "server/offload/Bucket",
+                    "requireEqual(name, plain, read(",
+                    "if (false) requireEqual(name, plain, read("))),
         inSource(
             "THE_STORE_SCRUB_IGNORES_OPEN_TICKETS",
             List.of(new SourceEdit("rules", "rules/row/StoreTable", "&& !isOpen(ticket)", ""))),

@@ -7,8 +7,10 @@ import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.runtime.Scheduler;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +26,11 @@ final class SimulatedBucket implements ObjectStore {
   final List<Errno> outages = new ArrayList<>();
   boolean garbles;
   boolean isFull;
+  boolean listsBackwards;
+  long bytesRead;
+
+  /** The keys whose reads fail as in an outage. */
+  final Set<String> failing = new HashSet<>();
 
   /** While it is set, the write of a progress record hangs. */
   boolean holdsRecords;
@@ -56,10 +63,14 @@ final class SimulatedBucket implements ObjectStore {
   @Override
   public ByteBuffer get(String key, int offset, int length) {
     travel();
+    if (failing.contains(key)) {
+      throw new FsException(Errno.EHOSTDOWN, "the simulated store fails for " + key);
+    }
     ByteString object = objects.get(key);
     if (object == null) {
       throw new FsException(Errno.ENOENT, "no object " + key);
     }
+    bytesRead += Math.clamp(object.length() - offset, 0, length);
     return ByteBuffer.wrap(
         object
             .slice(Math.min(offset, object.length()), Math.min(offset + length, object.length()))
@@ -68,12 +79,14 @@ final class SimulatedBucket implements ObjectStore {
 
   @Override
   public ObjectStore.Page list(String prefix, @Nullable String token) {
+    NavigableMap<String, ByteString> ordered = listsBackwards ? objects.descendingMap() : objects;
     List<ObjectStore.Entry> entries =
-        objects.tailMap(token == null ? "" : token, false).entrySet().stream()
-            .filter(object -> object.getKey().startsWith(prefix))
-            .limit(PAGE)
-            .map(object -> new ObjectStore.Entry(object.getKey(), object.getValue().length()))
-            .toList();
+        (token == null ? ordered : ordered.tailMap(token, false))
+            .entrySet().stream()
+                .filter(object -> object.getKey().startsWith(prefix))
+                .limit(PAGE)
+                .map(object -> new ObjectStore.Entry(object.getKey(), object.getValue().length()))
+                .toList();
     travel(); // so it is stale on arrival
     return new ObjectStore.Page(entries, entries.size() < PAGE ? null : entries.getLast().key());
   }

@@ -193,6 +193,7 @@ chattr +i text plain; chattr +a .
   distfs stores key; distfs snapshot create home a
   """);
       JsonNode backup = site.json(CREATE.formatted("a"));
+      assertThat(bucket.proxy.count("GET", "/backup/")).as("downloads of a first backup").isZero();
       String verify = "distfs " + about("verify", backup);
       String otherKey = new ClusterKey(ByteString.wrap(new byte[ClusterKey.BYTES])).text();
       site.run(3, "echo " + otherKey + " | distfs backup list --store vault --key-file -");
@@ -205,6 +206,11 @@ chattr +i text plain; chattr +a .
       site.run(verify);
 
       String chunks = key(bucket, "/chunks/");
+      bucket.proxy.breakPath(chunks);
+      assertThat(site.run(1, verify))
+          .contains("HTTP 503", "other objects are readable", "damaged in the backup: 000002");
+      bucket.proxy.heal();
+
       ByteBuffer content = bucket.content(chunks);
       bucket.client.put(chunks, content.put(300_000, (byte) ~content.get(300_000)));
       assertThat(site.json(1, about("restore", backup) + " back").path("lostFiles"))
