@@ -39,7 +39,7 @@ final class ServerProbe implements AutoCloseable {
    * What a server said.
    *
    * @param skewMillis how far its clock is certainly ahead of this machine's, negative if behind;
-   *     null if it is too old to tell
+   *     null if it is too old to tell, or the key is scoped
    */
   record Result(ClusterState state, @Nullable Long skewMillis) {}
 
@@ -69,7 +69,7 @@ final class ServerProbe implements AutoCloseable {
       long received = Math.max(sent, System.currentTimeMillis());
       return new Result(state, clock - Math.clamp(clock, sent, received));
     } catch (FsException e) {
-      if (e.errno() != Errno.EOPNOTSUPP) {
+      if (e.errno() != Errno.EOPNOTSUPP && e.errno() != Errno.EPERM) {
         throw e;
       }
       return new Result(state, null);

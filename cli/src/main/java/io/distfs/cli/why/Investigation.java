@@ -74,12 +74,7 @@ public final class Investigation {
     List<SessionInfo> known = sessions;
     if (known == null
         && problems.stream().noneMatch(check -> check.code().equals(HealthCode.NO_LEADER.name()))) {
-      problems.add(
-          new HealthCheck(
-              "LEADER_UNREACHABLE",
-              Severity.CRITICAL,
-              "cannot ask the leader: " + failure(leader).detail(),
-              "Check the servers and the network: distfs status"));
+      problems.add(leaderProblem(failure(leader)));
     }
     return new Evidence(
         Path.of(basePath, control.mount().inside().toString()).toString(),
@@ -110,6 +105,20 @@ public final class Investigation {
         files.put(inode, file.locks());
       }
     }
+  }
+
+  private static HealthCheck leaderProblem(FsException failure) {
+    return failure.errno() == Errno.EPERM
+        ? new HealthCheck(
+            "KEY_SCOPED",
+            Severity.WARNING,
+            "paths, lock holders and the cluster's health are missing, because this machine's key is scoped",
+            "On a server, run distfs locks and distfs health.")
+        : new HealthCheck(
+            "LEADER_UNREACHABLE",
+            Severity.CRITICAL,
+            "cannot ask the leader: " + failure.detail(),
+            "Check the servers and the network: distfs status");
   }
 
   private static HealthCheck daemonProblem(FsException failure) {

@@ -146,6 +146,20 @@ final class ScopedMountsIT {
   }
 
   @Test
+  void diagnosisDoesNotTakeAScopeForAnOutage() {
+    run(
+        ALICE,
+        alice,
+        """
+    printf 'servers: %s\\nkey: %s\\n' $server "$key" > /etc/distfs/mount.yaml
+    said=$(distfs doctor --config /etc/distfs/mount.yaml --servers $server || true)
+    [[ $said == *"passed   server $server"*reachability* && $said != *SERVER_UNREACHABLE* ]]
+    said=$(distfs why .); [[ $said == *KEY_SCOPED* && $said != *UNREACHABLE* ]]
+    fails 3 'key is scoped and cannot' distfs stat
+    """);
+  }
+
+  @Test
   @Tag("full")
   void theMountSurvivesItsDaemonAndTheRenamingOfItsTree() throws IOException {
     onServer("mkdir project");
