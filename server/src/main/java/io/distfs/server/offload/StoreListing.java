@@ -78,12 +78,12 @@ record StoreListing(StoreContext context, Bucket bucket) {
   boolean isPresent(Row row) {
     int last = ObjectLayout.sealedBytes(row.block.length()) - 1;
     String name = row.at.object().name();
-    return row.isListed
-        || passes(
-            name,
-            last,
-            () ->
-                bucket.readSealed(name, last, 2) instanceof ByteBuffer end && end.remaining() == 1);
+    BooleanSupplier endsThere =
+        () -> {
+          ByteBuffer end = bucket.readSealed(name, last, 2);
+          return end != null && end.remaining() == 1;
+        };
+    return row.isListed || passes(name, last, endsThere);
   }
 
   private boolean passes(String name, int offset, BooleanSupplier check) {
