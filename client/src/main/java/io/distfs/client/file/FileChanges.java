@@ -11,7 +11,6 @@ import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.ByteRange;
 import io.distfs.shared.fs.Credentials;
-import io.distfs.shared.fs.FileMap;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
@@ -157,7 +156,7 @@ final class FileChanges {
         && leases.mayChange(file.inode())
         && !leases.isAhead(List.of(file.inode())) // else the query would wait for a commit
         && !file.isMapped()) {
-      FileMap _ = file.askMap(0, Long.MAX_VALUE);
+      Attributes _ = file.askAttributes(0, Long.MAX_VALUE);
     }
   }
 

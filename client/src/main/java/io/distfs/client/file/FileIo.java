@@ -169,7 +169,7 @@ final class FileIo {
       return; // as after any call
     }
     long asked = parts.clock().nanos();
-    parts.attributes().learned(file.askMap(0, Long.MAX_VALUE).attributes(), asked);
+    parts.attributes().learned(file.askAttributes(0, Long.MAX_VALUE), asked);
   }
 
   Attributes setAttributes(InodeId inode, AttributeChange change, Credentials credentials) {

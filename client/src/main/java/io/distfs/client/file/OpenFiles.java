@@ -68,7 +68,7 @@ public final class OpenFiles {
 
   private OpenDescriptor asked(OpenInode file) {
     long asked = parts.clock().nanos();
-    return opened(file, file.askMap(0, Long.MAX_VALUE).attributes(), asked);
+    return opened(file, file.askAttributes(0, Long.MAX_VALUE), asked);
   }
 
   /** Opens a file that has no name any more, but is referred to here; ESTALE if it is not kept. */

@@ -108,7 +108,7 @@ final class OpenInode implements WriteBehind.Gathering {
   void requireMutable() {
     Attributes current = parts.attributes().known(inode());
     if (current == null && isImmutable(known())) {
-      current = askMap(0, 1).attributes();
+      current = askAttributes(0, 1);
     }
     if (isImmutable(current)) {
       throw new FsException(Errno.EPERM, "inode " + inode() + " is immutable");
@@ -139,6 +139,26 @@ final class OpenInode implements WriteBehind.Gathering {
     return map;
   }
 
+  /**
+   * As {@link #askMap}, for a caller that can do without the map. A key that maps users gets none
+   * of a file that it may only write.
+   */
+  Attributes askAttributes(long from, long bytes) {
+    long asked = parts.clock().nanos();
+    try {
+      return askMap(from, bytes).attributes();
+    } catch (FsException e) {
+      if (e.errno() != Errno.EACCES || parts.metadata().scope() == null) {
+        throw e;
+      }
+    }
+    Attributes attributes =
+        ((Answer.Node) parts.metadata().query(new Query.GetAttributes(inode()))).attributes();
+    content.told(known -> known.learned(attributes));
+    askedNanos = asked;
+    return attributes;
+  }
+
   private FileMap queryMap(long from, long bytes) {
     Answer answer = parts.metadata().query(new Query.GetFileMap(inode(), from, bytes));
     if (!(answer instanceof Answer.Map found)) {
@@ -151,7 +171,7 @@ final class OpenInode implements WriteBehind.Gathering {
   void refresh(long from) {
     if (!parts.contents().holds(inode(), askedNanos) || known() == null) {
       long asked = parts.clock().nanos();
-      parts.attributes().learned(askMap(from, Long.MAX_VALUE - from).attributes(), asked);
+      parts.attributes().learned(askAttributes(from, Long.MAX_VALUE - from), asked);
     }
   }
 

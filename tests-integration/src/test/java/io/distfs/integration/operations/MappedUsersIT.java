@@ -159,15 +159,17 @@ final class MappedUsersIT {
       for (int seed = 0; seed < rounds * callers.size() * CALLS.size(); seed++) {
         Caller caller = callers.get(seed % callers.size());
         String name = List.copyOf(CALLS.keySet()).get(seed / callers.size() % CALLS.size());
-        if (name.equals("device") && caller.real.equals(User.BOB)) {
-          continue; // the kernel refuses that first, for lack of CAP_MKNOD
-        }
+
         String want =
             outcome(
                 seed,
                 name,
                 ext4.mountPoint(),
                 new Caller(ext4.mountPoint(), caller.mapped, caller.mapped));
+        if (caller.real.equals(User.BOB)
+            && needsCapability(name, ext4.mountPoint().resolve(seed + "/d/f"))) {
+          continue;
+        }
         String have = outcome(seed, name, whole, caller);
         seen.add(want.split(" ", 2)[0]);
         if (!want.equals(have)) {
@@ -178,6 +180,15 @@ final class MappedUsersIT {
       assertThat(differences).isEmpty();
       assertThat(seen).contains("ok", "EACCES", "EPERM");
     }
+  }
+
+  /**
+   * Whether the kernel refuses a call by the real user before the daemon sees it: a device takes
+   * CAP_MKNOD, and a link to another user's set-UID file CAP_FOWNER.
+   */
+  private static boolean needsCapability(String call, Path file) throws IOException {
+    return call.equals("device")
+        || (call.equals("link") && ((int) Files.getAttribute(file, "unix:mode") & 04000) != 0);
   }
 
   /** Who calls on a mount, and whom that acts as. */

@@ -13,9 +13,12 @@ import io.distfs.rules.row.MetaReader;
 import io.distfs.rules.row.Table;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.AttributeChange;
+import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileName;
+import io.distfs.shared.fs.NewMode;
 import io.distfs.shared.fs.StorageClass;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
@@ -41,6 +44,7 @@ import io.distfs.shared.wire.CommandCodec;
 import io.distfs.shared.wire.Messages;
 import io.distfs.shared.wire.MutationSamples;
 import io.distfs.shared.wire.RecallCodec;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,6 +52,7 @@ import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
@@ -328,5 +333,36 @@ class ScopedKeysTest {
       }
     }
     return count;
+  }
+
+  @Test
+  void aMappedUserWritesAFileThatItMayNotRead(SimulatedNetwork network) {
+    Rig rig = new Rig(network, "");
+    var user = new Credentials(1000, 1000, List.of());
+    Host host = new Host("mapped");
+    ReachModel _ =
+        rig.confinement.enrol(host, new Scope(rig.own, Set.of(), new UserMapping.User(user)));
+    InodeId log =
+        Homes.makeFile(
+            rig.homes.vfs, rig.own, FileName.of("log"), NewMode.of(0100622), SMALL_BYTES);
+    rig.homes.vfs.syncAll();
+
+    new CrowdMember(rig.cluster, host, CrowdMember.Type.MOUNT)
+        .run(
+            vfs -> {
+              Vfs.OpenFile file = vfs.open(log, SimulatedKernel.READ_WRITE, user);
+              for (int end = SMALL_BYTES; end < FILES * SMALL_BYTES; end += SMALL_BYTES) {
+                Homes.write(vfs, file, end, end + SMALL_BYTES);
+                vfs.sync(file, false);
+              }
+              Attributes _ =
+                  vfs.setAttributes(log, file, AttributeChange.ofSize(2 * SMALL_BYTES), user);
+              assertThatThrownBy(() -> vfs.read(file, 0, ByteBuffer.allocate(1)))
+                  .hasMessageStartingWith("EACCES");
+              vfs.release(file);
+            });
+
+    Homes.requireContent(rig.homes.vfs, log, 2 * SMALL_BYTES);
+    assertThat(rig.homes.vfs.getAttributes(log).size()).isEqualTo(2 * SMALL_BYTES);
   }
 }
