@@ -19,6 +19,10 @@ _distfs() {
       migrate stores backup snapshot clone trash du quota bench doctor mounts locks top why metrics --help --version"
   elif ((COMP_CWORD == 2)) && [[ ${COMP_WORDS[1]} == token ]]; then
     _distfs_words "mount server list revoke --help"
+  elif [[ ${COMP_WORDS[1]} == token && ${COMP_WORDS[COMP_CWORD - 1]} == --allow ]]; then
+    _distfs_words "snapshot-create snapshot-delete settings"
+  elif [[ ${COMP_WORDS[1]} == token && ${COMP_WORDS[2]} == mount ]]; then
+    _distfs_words "--path --allow --squash-root --user --read-only --valid --uses --servers --json --help"
   elif ((COMP_CWORD == 2)) && [[ ${COMP_WORDS[1]} == servers ]]; then
     _distfs_words "pair drain remove quiet --servers --json --help"
   elif [[ ${COMP_WORDS[1]} == servers && ${COMP_WORDS[2]} == drain ]]; then
@@ -78,7 +82,7 @@ _distfs() {
   elif ((COMP_CWORD == 2)) && [[ ${COMP_WORDS[1]} == keys ]]; then
     _distfs_words "remove --servers --json --help"
   else
-    _distfs_words "--servers --json --all --now --wait --valid --uses --read-only --help"
+    _distfs_words "--servers --json --all --now --wait --valid --uses --help"
   fi
 }
 
