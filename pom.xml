@@ -22,6 +22,7 @@
     <module>rules</module>
     <module>server</module>
     <module>client</module>
+    <module>backup</module>
     <module>fuse-mount</module>
     <module>cli</module>
     <module>csi</module>
@@ -191,6 +192,11 @@
         <artifactId>distfs-client</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.distfs</groupId>
+        <artifactId>distfs-backup</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.distfs</groupId>

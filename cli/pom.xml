@@ -19,6 +19,10 @@
       <artifactId>distfs-client</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.distfs</groupId>
+      <artifactId>distfs-backup</artifactId>
+    </dependency>
+    <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
     </dependency>

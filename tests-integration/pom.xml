@@ -45,6 +45,10 @@
     </dependency>
     <dependency>
       <groupId>io.distfs</groupId>
+      <artifactId>distfs-backup</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.distfs</groupId>
       <artifactId>distfs-cli</artifactId>
     </dependency>
     <dependency>

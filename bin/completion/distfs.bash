@@ -40,7 +40,7 @@ _distfs() {
   elif [[ ${COMP_WORDS[1]} == heal || ${COMP_WORDS[1]} == rebalance || ${COMP_WORDS[1]} == compact ]]; then
     _distfs_words "--wait --timeout --servers --json --help"
   elif ((COMP_CWORD > 2)) && [[ ${COMP_WORDS[1]} == [gs]et ]]; then
-    _distfs_words "compression dedup snapshots quota quota-files quota-soft quota-files-soft quota-grace trash class class-after pack --servers --json --help"
+    _distfs_words "compression dedup snapshots quota quota-files quota-soft quota-files-soft quota-grace trash class class-after pack backup backup-keep backup-exclude --servers --json --help"
   elif ((COMP_CWORD == 2)) && [[ ${COMP_WORDS[1]} == quota ]]; then
     _distfs_words "set list --help"
   elif [[ ${COMP_WORDS[1]} == quota && ${COMP_WORDS[2]} == set ]]; then
@@ -52,11 +52,13 @@ _distfs() {
   elif [[ ${COMP_WORDS[1]} == stores && ${COMP_WORDS[2]} == scrub ]]; then
     _distfs_words "--read --wait --timeout --servers --json --help"
   elif [[ ${COMP_WORDS[1]} == stores ]]; then
-    _distfs_words "--endpoint --region --bucket --credentials-file --prefix --virtual-host --ca-file --servers --json --help"
+    _distfs_words "--endpoint --region --bucket --credentials-file --prefix --virtual-host --ca-file --read-only --proxy
+      --limit-upload --limit-download --storage-class --servers --json --help"
   elif ((COMP_CWORD == 2)) && [[ ${COMP_WORDS[1]} == backup ]]; then
-    _distfs_words "create list restore verify delete --help"
+    _distfs_words "create list ls restore extract verify delete --help"
   elif [[ ${COMP_WORDS[1]} == backup ]]; then
-    _distfs_words "--store --key-file --full --servers --json --help"
+    _distfs_words "--store --key-file --full --exclude-nodump --path --endpoint --region --bucket --credentials-file --prefix
+      --virtual-host --ca-file --proxy --limit-download --servers --json --help"
   elif [[ ${COMP_WORDS[1]} == scrub ]]; then
     _distfs_words "--server --wait --timeout --servers --json --help"
   elif [[ ${COMP_WORDS[1]} == events ]]; then

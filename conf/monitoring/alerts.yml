@@ -139,6 +139,27 @@ groups:
         annotations:
           summary: "An object store was used with newer metadata than the cluster has"
           description: "Run 'distfs health'; go back to the newest metadata, or give it up with 'distfs stores resume'."
+      - alert: DistfsBackupOverdue
+        expr: max by (job) (distfs_health_check{code="BACKUP_OVERDUE"}) == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "A scheduled backup is late or keeps failing"
+          description: "Run 'distfs health'; remove the cause, which 'distfs status' and the leader's log show; the schedule then catches up."
+      - alert: DistfsBackupDamaged
+        expr: max by (job) (distfs_health_check{code="BACKUP_DAMAGED"}) == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "A backup is damaged, or lacks files"
+          description: "Run 'distfs health'; 'distfs backup verify' names the files; once a later backup is complete, delete this one."
+      - alert: DistfsBackupStoreUnavailable
+        expr: max by (job) (distfs_health_check{code="BACKUP_STORE_UNAVAILABLE"}) == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "A store that holds only backups is unreachable, or rejects the credentials"
+          description: "Run 'distfs health'; check the store and the network, or correct it with 'distfs stores update'."
       - alert: DistfsMetadataDiskFull
         expr: max by (job) (distfs_health_check{code="METADATA_DISK_FULL"}) == 1
         for: 1m

@@ -1,34 +1,31 @@
 package io.distfs.cli.command;
 
-import io.distfs.cli.place.MountedDirectory;
-import io.distfs.cli.view.BackupView;
 import io.distfs.cli.view.Units;
 import io.distfs.client.admin.AdminClient;
 import io.distfs.client.admin.AdminSession;
 import io.distfs.client.admin.BackupClient;
 import io.distfs.client.admin.SnapshotClient;
-import io.distfs.client.backup.BackupCatalog;
 import io.distfs.client.backup.BackupCreation;
 import io.distfs.client.backup.BackupDeletion;
-import io.distfs.client.backup.BackupRestore;
 import io.distfs.client.backup.BackupStore;
 import io.distfs.client.vfs.ToolClient;
 import io.distfs.shared.cluster.HostPort;
+import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.FileName;
-import io.distfs.shared.fs.SnapshotInfo;
 import io.distfs.shared.fs.StorageClass;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.FeatureLevel;
 import io.distfs.shared.store.BackupId;
 import io.distfs.shared.store.ClusterKey;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -37,25 +34,51 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code distfs backup} and its subcommands. */
+/** {@code distfs backup}, and the subcommands that change a store. */
 @Command(
     name = "backup",
     mixinStandardHelpOptions = true,
     description = {
-      "Back up snapshots to an object store, and restore them.",
-      "Run the subcommands as root on the host of a server."
+      "Back up directories to an object store, and restore them. For a schedule, see 'distfs set'.",
+      "Run the subcommands as root on the host of a server, or give them the bucket with --endpoint."
     },
     subcommands = {
       BackupCommand.Create.class,
-      BackupCommand.Listing.class,
-      BackupCommand.Restore.class,
-      BackupCommand.Verify.class,
+      BackupReading.Listing.class,
+      BackupReading.Ls.class,
+      BackupReading.Restore.class,
+      BackupReading.Extract.class,
+      BackupReading.Verify.class,
       BackupCommand.Delete.class
     })
 final class BackupCommand {
-  private static final String ID = "The backup, as 'distfs backup list' shows it.";
+  static final String ID = "The backup, as 'distfs backup list' shows it.";
+  static final String STORE = "The store, as 'distfs stores' shows it.";
 
-  /** What all subcommands share. */
+  /** Work with a store. It returns the exit status. */
+  interface StoreWork {
+    int run(BackupStore store) throws IOException;
+  }
+
+  /** Reaches a store by the admin socket of a server on this machine. */
+  static int withStore(
+      AdminClient admin,
+      StorageClass.InStore name,
+      @Nullable ClusterKey key,
+      BackupProgress progress,
+      StoreWork work)
+      throws IOException {
+    if (admin.clusterState().local().level() < FeatureLevel.RESILIENCE) {
+      throw new IOException(
+          "backups need feature level %d; upgrade all servers, then run 'distfs upgrade --now'"
+              .formatted(FeatureLevel.RESILIENCE));
+    }
+    try (var store = new BackupClient(admin, name, key, progress::notice)) {
+      return work.run(store);
+    }
+  }
+
+  /** The subcommands that need a cluster. */
   abstract static class OfStore implements Callable<Integer> {
     @Mixin ClusterOptions options = new ClusterOptions();
 
@@ -64,213 +87,143 @@ final class BackupCommand {
         paramLabel = "NAME",
         required = true,
         converter = StoreArguments.Name.class,
-        description = "The store, as 'distfs stores' shows it.")
+        description = STORE)
     private StorageClass.@Nullable InStore name;
 
-    List<HostPort> servers() throws IOException {
-      return options.servers();
-    }
-
-    @Nullable ClusterKey key() {
-      return null;
-    }
-
-    abstract int run(BackupStore store, BackupProgress progress) throws IOException;
-
-    @Override
-    public Integer call() throws IOException {
-      BackupProgress progress = new BackupProgress(options);
-      try (AdminClient admin = options.client(servers())) {
-        if (admin.clusterState().local().level() < FeatureLevel.RESILIENCE) {
-          throw new IOException(
-              "backups need feature level %d; upgrade all servers, then run 'distfs upgrade --now'"
-                  .formatted(FeatureLevel.RESILIENCE));
-        }
-        try (var store =
-            new BackupClient(admin, Objects.requireNonNull(name), key(), progress::notice)) {
-          return run(store, progress);
-        }
+    int withStore(
+        List<HostPort> servers, @Nullable ClusterKey key, BackupProgress progress, StoreWork work)
+        throws IOException {
+      try (AdminClient admin = options.client(servers)) {
+        return BackupCommand.withStore(admin, Objects.requireNonNull(name), key, progress, work);
       }
-    }
-  }
-
-  /** Those that also read the backups of other clusters. */
-  abstract static class WithKey extends OfStore {
-    @Option(
-        names = "--key-file",
-        paramLabel = "FILE",
-        converter = StoreArguments.KeyFile.class,
-        description =
-            "The output of 'distfs stores key' in the cluster that made the backup; - for standard input (default: this cluster's key).")
-    private @Nullable ClusterKey key;
-
-    @Override
-    @Nullable ClusterKey key() {
-      return key;
     }
   }
 
   @Command(
       name = "create",
       mixinStandardHelpOptions = true,
-      description = "Back up a snapshot, uploading only what has changed, and print the ID.")
+      description =
+          "Back up a directory, uploading only what has changed, and print the ID. Files that cannot be read are named and left out.")
   static final class Create extends OfStore {
     private static final String SESSION_NAME = "distfs backup create";
 
-    @Parameters(index = "0", paramLabel = "DIR", description = "A directory on a DistFS mount.")
+    @Parameters(
+        index = "0",
+        paramLabel = "DIR",
+        description = "A directory on a DistFS mount, or distfs:/PATH.")
     private Path path = Path.of(".");
 
     @Parameters(
         index = "1",
+        arity = "0..1",
         paramLabel = "SNAPSHOT",
         converter = SnapshotCommand.NameConverter.class,
-        description = "One of its snapshots.")
-    private FileName snapshot = SnapshotInfo.DIRECTORY_NAME;
+        description = "One of its snapshots (default: a temporary one, taken now).")
+    private @Nullable FileName snapshot;
 
     @Option(
         names = "--full",
         description = "Upload everything, and share no object with earlier backups.")
     private boolean isFull;
 
-    @Override
-    List<HostPort> servers() throws IOException {
-      return options.servers(path.toRealPath());
-    }
+    @Option(
+        names = "--exclude-nodump",
+        description = "Leave out the files and directories that have the flag of chattr +d.")
+    private boolean excludesNoDump;
 
     @Override
-    int run(BackupStore store, BackupProgress progress) throws IOException {
-      MountedDirectory directory = MountedDirectory.of(path);
-      InodeId root;
-      try (AdminSession session = options.session(directory, SESSION_NAME)) {
-        root = new SnapshotClient(session).root(directory.inode(), snapshot);
-      }
-      try (ToolClient client = options.toolClient(directory, SESSION_NAME)) {
-        BackupCreation.Created created =
-            new BackupCreation(store, client, progress).run(root, snapshot, isFull);
-        options.print(() -> json(created), () -> created.head().id() + "\n");
-        return ExitCodes.OK;
-      }
+    public Integer call() throws IOException {
+      ClusterDirectory directory = ClusterDirectory.find(options, path, true);
+      BackupProgress progress = new BackupProgress(options);
+      return withStore(
+          directory.servers(),
+          null,
+          progress,
+          store -> {
+            try (AdminSession session = directory.session(SESSION_NAME);
+                ToolClient client = directory.toolClient(SESSION_NAME)) {
+              BackupCreation.Created created =
+                  new BackupCreation(store, client, progress)
+                      .run(request(new SnapshotClient(session), directory.inode()));
+              options.print(() -> json(created, progress), () -> created.head().id() + "\n");
+              return created.head().isComplete() ? ExitCodes.OK : ExitCodes.PROBLEMS;
+            }
+          });
     }
 
-    private static Map<String, @Nullable Object> json(BackupCreation.Created created) {
+    private BackupCreation.Request request(SnapshotClient snapshots, InodeId directory) {
+      Set<BackupCreation.Option> chosen = EnumSet.noneOf(BackupCreation.Option.class);
+      if (isFull) {
+        chosen.add(BackupCreation.Option.FULL);
+      }
+      if (excludesNoDump) {
+        chosen.add(BackupCreation.Option.EXCLUDE_NODUMP);
+      }
+      if (snapshot == null) {
+        return new BackupCreation.Request(
+            directory,
+            ByteString.EMPTY,
+            () -> new TreeProgress(options).snapshot(snapshots, directory, null),
+            chosen);
+      }
+      InodeId root = snapshots.root(directory, snapshot);
+      return new BackupCreation.Request(
+          directory, ByteString.wrap(snapshot.bytes()), () -> root, chosen);
+    }
+
+    private static Map<String, @Nullable Object> json(
+        BackupCreation.Created created, BackupProgress progress) {
       Map<String, @Nullable Object> json = new LinkedHashMap<>();
       json.put("id", created.head().id().toString());
       json.put("files", created.head().files());
       json.put("bytes", created.head().bytes());
       json.put("parent", Objects.toString(created.parent(), null));
       json.put("bytesUploaded", created.bytesUploaded());
+      json.put("complete", created.head().isComplete());
+      json.put("lostFiles", progress.listed());
       return json;
-    }
-  }
-
-  @Command(
-      name = "list",
-      mixinStandardHelpOptions = true,
-      description = "List the backups that the key opens, oldest first.")
-  static final class Listing extends WithKey {
-    @Override
-    int run(BackupStore store, BackupProgress progress) {
-      BackupCatalog.Listing listing = new BackupCatalog(store).list();
-      if (listing.unopened() > 0) {
-        progress.notice(
-            "the key does not open "
-                + listing.unopened()
-                + " of the backups in this store; those of another cluster need its --key-file");
-        if (key() != null && listing.heads().isEmpty()) {
-          return ExitCodes.FAILED;
-        }
-      }
-      BackupView view = new BackupView(listing.heads());
-      options.print(view::json, view::text);
-      return ExitCodes.OK;
-    }
-  }
-
-  @Command(
-      name = "restore",
-      mixinStandardHelpOptions = true,
-      description = "Restore a backup as a new directory. Damaged files are named and left out.")
-  static final class Restore extends WithKey {
-    @Parameters(
-        index = "0",
-        paramLabel = "ID",
-        converter = StoreArguments.Backup.class,
-        description = ID)
-    private BackupId id = new BackupId(0, 0);
-
-    @Parameters(
-        index = "1",
-        paramLabel = "TARGET",
-        description = "The new directory, on a DistFS mount. It must not exist.")
-    private Path target = Path.of(".");
-
-    private Path parent() throws IOException {
-      Path parent = target.toAbsolutePath().getParent();
-      if (parent == null || Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
-        throw new IOException(target + " exists");
-      }
-      return parent.toRealPath();
-    }
-
-    @Override
-    List<HostPort> servers() throws IOException {
-      return options.servers(parent());
-    }
-
-    @Override
-    int run(BackupStore store, BackupProgress progress) throws IOException {
-      MountedDirectory parent = MountedDirectory.of(parent());
-      try (ToolClient client = options.toolClient(parent, "distfs backup restore")) {
-        client.metadata().requireWritable();
-        FileName name = FileName.of(String.valueOf(target.getFileName()));
-        return progress.report(
-            "Restored",
-            id,
-            new BackupRestore(store, id, progress).into(client, parent.inode(), name));
-      }
-    }
-  }
-
-  @Command(
-      name = "verify",
-      mixinStandardHelpOptions = true,
-      description = "Download and check all of a backup, and name the damaged files.")
-  static final class Verify extends WithKey {
-    @Parameters(
-        index = "0",
-        paramLabel = "ID",
-        converter = StoreArguments.Backup.class,
-        description = ID)
-    private BackupId id = new BackupId(0, 0);
-
-    @Override
-    int run(BackupStore store, BackupProgress progress) {
-      return progress.report("Verified", id, new BackupRestore(store, id, progress).verify());
     }
   }
 
   @Command(
       name = "delete",
       mixinStandardHelpOptions = true,
-      description = "Delete a backup of this cluster, and all objects that no other backup uses.")
+      description = "Delete backups of this cluster, and all objects that no other backup uses.")
   static final class Delete extends OfStore {
     @Parameters(
-        index = "0",
+        arity = "1..*",
         paramLabel = "ID",
         converter = StoreArguments.Backup.class,
         description = ID)
-    private BackupId id = new BackupId(0, 0);
+    private List<BackupId> ids = new ArrayList<>();
 
     @Override
-    int run(BackupStore store, BackupProgress progress) throws IOException {
-      try (AdminSession session =
-          new AdminSession(servers(), "distfs backup delete", ClusterOptions.keyFor(servers()))) {
-        long objects = new BackupDeletion(store, session.metadata().session().id()).run(id);
-        options.print(
-            () -> new TreeMap<>(Map.of("id", id.toString(), "objectsDeleted", objects)),
-            () -> "Deleted backup %s and %s objects.\n".formatted(id, Units.count(objects)));
-        return ExitCodes.OK;
-      }
+    public Integer call() throws IOException {
+      List<HostPort> servers = options.servers();
+      List<BackupId> distinct = ids.stream().distinct().toList();
+      List<String> names = distinct.stream().map(BackupId::toString).toList();
+      return withStore(
+          servers,
+          null,
+          new BackupProgress(options),
+          store -> {
+            try (AdminSession session =
+                new AdminSession(servers, "distfs backup delete", ClusterOptions.keyFor(servers))) {
+              long objects =
+                  new BackupDeletion(store, session.metadata().session().id()).run(distinct);
+              options.print(
+                  () ->
+                      new TreeMap<>(
+                          Map.of("id", names.getFirst(), "ids", names, "objectsDeleted", objects)),
+                  () ->
+                      "Deleted backup%s %s and %s objects.\n"
+                          .formatted(
+                              names.size() == 1 ? "" : "s",
+                              String.join(", ", names),
+                              Units.count(objects)));
+              return ExitCodes.OK;
+            }
+          });
     }
   }
 }

@@ -13,7 +13,9 @@ record ClassAdvice(StorageClass wanted, ClusterState state) {
   String refusal() {
     return wanted instanceof StorageClass.Coded code
         ? new ShardPlacement(state.map(), code).refusal(inService())
-        : "there is no store for " + wanted + "; see 'distfs stores', and 'distfs stores add'";
+        : "there is no store for "
+            + wanted
+            + ", or it is read-only; see 'distfs stores', and 'distfs stores add'";
   }
 
   List<String> warnings() {

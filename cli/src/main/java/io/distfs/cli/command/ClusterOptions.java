@@ -6,7 +6,6 @@ import io.distfs.client.admin.AdminClient;
 import io.distfs.client.admin.AdminSession;
 import io.distfs.client.machine.Machine;
 import io.distfs.client.machine.ServersHere;
-import io.distfs.client.vfs.ToolClient;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.json.JsonText;
@@ -49,8 +48,13 @@ final class ClusterOptions {
 
   /** Prints an answer, as JSON where asked for. */
   void print(Supplier<?> asJson, Supplier<String> asText) {
+    write(json ? JsonText.of(asJson.get()) + "\n" : asText.get());
+  }
+
+  /** Prints a part of an answer that is too long to be held. */
+  void write(String text) {
     PrintWriter out = command.commandLine().getOut();
-    out.print(json ? JsonText.of(asJson.get()) + "\n" : asText.get());
+    out.print(text);
     out.flush();
   }
 
@@ -131,11 +135,6 @@ final class ClusterOptions {
   /** As {@link #session}; EROFS with a read-only key. */
   AdminSession sessionForChanges(MountedDirectory directory, String name) throws IOException {
     return AdminSession.forChanges(servers(directory.path()), name, key(directory));
-  }
-
-  /** A client for the files of a directory's cluster. */
-  ToolClient toolClient(MountedDirectory directory, String name) throws IOException {
-    return ToolClient.connect(servers(directory.path()), name, key(directory));
   }
 
   private static Path key(MountedDirectory directory) throws IOException {

@@ -23,7 +23,10 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true,
     description = "Show a directory's settings, and which directory sets each.")
 final class GetCommand implements Callable<Integer> {
-  @Parameters(index = "0", paramLabel = "DIR", description = "A directory on a DistFS mount.")
+  @Parameters(
+      index = "0",
+      paramLabel = "DIR",
+      description = "A directory on a DistFS mount, or distfs:/PATH.")
   private Path path = Path.of(".");
 
   @Parameters(
@@ -66,6 +69,14 @@ final class GetCommand implements Callable<Integer> {
    * From the mount, which serves every user; from the servers if they are named, or it is too old.
    */
   private List<DirectoryAttribute.Line> lines() throws IOException {
+    if (ClusterDirectory.fromRoot(
+            options, path, key != null && SettingText.parseKey(key).isOfBackups())
+        .isPresent()) {
+      ClusterDirectory unmounted = ClusterDirectory.find(options, path, true);
+      try (AdminClient client = options.client(unmounted.servers())) {
+        return client.settings(unmounted.inode());
+      }
+    }
     MountedDirectory directory = MountedDirectory.of(path);
     List<DirectoryAttribute.Line> lines =
         options.namesServers() ? List.of() : directory.attribute();

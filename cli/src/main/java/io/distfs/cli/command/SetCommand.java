@@ -4,13 +4,16 @@ import io.distfs.cli.place.MountedDirectory;
 import io.distfs.cli.view.SettingsView;
 import io.distfs.client.admin.AdminClient;
 import io.distfs.client.admin.AdminSession;
+import io.distfs.client.admin.MaintenanceClient;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.StorageClass;
+import io.distfs.shared.message.FeatureLevel;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Result;
 import io.distfs.shared.setting.Setting;
 import io.distfs.shared.setting.SettingText;
 import io.distfs.shared.setting.SettingsOwner;
+import io.distfs.shared.store.StoreRequest;
 import io.distfs.shared.wire.DirectoryAttribute;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -27,7 +30,7 @@ import picocli.CommandLine.Parameters;
     name = "set",
     mixinStandardHelpOptions = true,
     description =
-        "Change a directory's compression, deduplication, snapshots, quota, trash or storage class.",
+        "Change a directory's compression, deduplication, snapshots, quota, trash, storage class or backups.",
     footerHeading = "%nKeys (each also takes off, and inherit to remove the setting):%n",
     footer = {
       "  compression=zstd|lz4|on    Compress new data. Inherited.",
@@ -41,11 +44,17 @@ import picocli.CommandLine.Parameters;
       "  trash=DAYSd                Keep removed files in /.trash. Inherited.",
       "  class=CLASS                replicas, ec:K+M or s3:STORE. Inherited.",
       "  pack=on                    Pack small, cold files into blocks. Inherited.",
-      "  class-after=TIME           When a file is cold (default: 1d). Inherited."
+      "  class-after=TIME           When a file is cold (default: 1d). Inherited.",
+      "  backup=STORE               Back up by a schedule. Run it as root on a server.",
+      "  backup-keep=PERIOD:N,...   As snapshots (default: daily:7,weekly:4,monthly:12).",
+      "  backup-exclude=nodump      Leave out what has the flag of chattr +d."
     })
 final class SetCommand implements Callable<Integer> {
 
-  @Parameters(index = "0", paramLabel = "DIR", description = "A directory on a DistFS mount.")
+  @Parameters(
+      index = "0",
+      paramLabel = "DIR",
+      description = "A directory on a DistFS mount; for backups also distfs:/PATH.")
   private Path path = Path.of(".");
 
   @Parameters(index = "1..*", arity = "1..*", paramLabel = "KEY=VALUE", description = "Settings.")
@@ -61,6 +70,9 @@ final class SetCommand implements Callable<Integer> {
     } catch (FsException e) {
       options.tell("distfs: " + e.detail());
       return ExitCodes.USAGE;
+    }
+    if (values.keySet().stream().anyMatch(Setting::isOfBackups)) {
+      return schedule(values);
     }
     MountedDirectory directory = MountedDirectory.of(path);
     SettingsView view;
@@ -88,6 +100,31 @@ final class SetCommand implements Callable<Integer> {
     }
     options.print(view::json, () -> "");
     return ExitCodes.OK;
+  }
+
+  /** By the admin socket, and so also without a mount. */
+  private int schedule(Map<Setting, Long> values) throws IOException {
+    if (!values.keySet().stream().allMatch(Setting::isOfBackups)) {
+      options.tell("distfs: set the keys of backups in a command of their own");
+      return ExitCodes.USAGE;
+    }
+    ClusterDirectory directory = ClusterDirectory.find(options, path, true);
+    try (AdminClient client = options.client(directory.servers())) {
+      if (!new MaintenanceClient(client).hasAdminSocket()) {
+        throw new IOException(
+            "only an administrator may change backups; run this as root on the host of a running server");
+      }
+      if (client.clusterState().local().level() < FeatureLevel.SCALE) {
+        throw new IOException(
+            "scheduled backups need feature level %d; upgrade all servers, then run 'distfs upgrade --now'"
+                .formatted(FeatureLevel.SCALE));
+      }
+      options.tell(
+          StoresCommand.await(
+              options, directory.servers(), new StoreRequest.Schedule(directory.inode(), values)));
+      options.print(() -> new SettingsView(client.settings(directory.inode())).json(), () -> "");
+      return ExitCodes.OK;
+    }
   }
 
   private void change(

@@ -1,5 +1,7 @@
 package io.distfs.cli.command;
 
+import io.distfs.client.backup.BackupPath;
+import io.distfs.shared.config.ByteSize;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.error.Reasons;
 import io.distfs.shared.fs.StorageClass;
@@ -87,6 +89,33 @@ final class StoreArguments {
       throw new TypeConversionException("cannot read " + file + ": " + Reasons.of(e));
     } catch (FsException e) {
       throw new TypeConversionException(file + ": " + e.detail());
+    }
+  }
+
+  /** Bytes per second; 0 for off. */
+  static final class Rate implements ITypeConverter<Long> {
+    @Override
+    public Long convert(String text) {
+      if (text.equals("off")) {
+        return 0L;
+      }
+      Long bytes = ByteSize.parse(text.replaceFirst("/s$", ""));
+      if (bytes == null || bytes == 0) {
+        throw new TypeConversionException("expected bytes per second, such as 10MiB, or off");
+      }
+      return bytes;
+    }
+  }
+
+  /** A path within a backup. */
+  static final class InBackup implements ITypeConverter<BackupPath> {
+    @Override
+    public BackupPath convert(String text) {
+      try {
+        return new BackupPath(text);
+      } catch (FsException e) {
+        throw new TypeConversionException(e.detail());
+      }
     }
   }
 }

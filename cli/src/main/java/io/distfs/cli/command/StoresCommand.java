@@ -3,6 +3,7 @@ package io.distfs.cli.command;
 import io.distfs.cli.view.StoresView;
 import io.distfs.client.admin.AdminClient;
 import io.distfs.client.admin.MaintenanceClient;
+import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.StorageClass;
 import io.distfs.shared.maintenance.JobProgress;
@@ -11,8 +12,10 @@ import io.distfs.shared.store.StorageUsage;
 import io.distfs.shared.store.Store;
 import io.distfs.shared.store.StoreAccess;
 import io.distfs.shared.store.StoreCredentials;
+import io.distfs.shared.store.StoreOptions;
 import io.distfs.shared.store.StoreRequest;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -46,9 +49,6 @@ final class StoresCommand implements Callable<Integer> {
   private static final String ENDPOINT = "Such as https://s3.eu-west-1.amazonaws.com.";
   private static final String CREDENTIALS =
       "With the lines 'access-key: ...' and 'secret-key: ...', or as the AWS tools save them; - for standard input.";
-  private static final String AUTHORITIES =
-      "PEM certificates to trust for https, instead of the system's.";
-
   @Mixin private ClusterOptions options = new ClusterOptions();
 
   @Override
@@ -72,7 +72,12 @@ final class StoresCommand implements Callable<Integer> {
 
   /** Waits for the end of a request, and returns its message. */
   private static String await(ClusterOptions options, StoreRequest request) throws IOException {
-    try (AdminClient client = options.client()) {
+    return await(options, options.servers(), request);
+  }
+
+  static String await(ClusterOptions options, List<HostPort> servers, StoreRequest request)
+      throws IOException {
+    try (AdminClient client = options.client(servers)) {
       MigrateCommand.requireEnabled(client);
       JobProgress end =
           MaintenanceOptions.watch(options, new MaintenanceClient(client), poll(request))
@@ -118,11 +123,34 @@ final class StoresCommand implements Callable<Integer> {
     }
   }
 
+  /** Those that set how a store is used. */
+  abstract static class WithTraffic extends OfStore {
+    @Mixin private StoreTraffic traffic = new StoreTraffic();
+
+    @Option(
+        names = "--limit-upload",
+        paramLabel = "SIZE",
+        converter = StoreArguments.Rate.class,
+        description = "Bytes per second and server, such as 10MiB; off for no limit.")
+    private @Nullable Long upload;
+
+    @Option(
+        names = "--storage-class",
+        paramLabel = "CLASS",
+        description =
+            "The S3 storage class of large objects, such as STANDARD_IA; off for the bucket's.")
+    private @Nullable String storageClass;
+
+    StoreOptions.Change change(@Nullable String region) {
+      return traffic.change(region, upload, storageClass);
+    }
+  }
+
   @Command(
       name = "add",
       mixinStandardHelpOptions = true,
       description = "Add an S3 bucket, after writing, reading, listing and deleting a test object.")
-  static final class Add extends OfStore {
+  static final class Add extends WithTraffic {
     @Option(names = "--endpoint", paramLabel = "URL", required = true, description = ENDPOINT)
     private String endpoint = "";
 
@@ -148,30 +176,26 @@ final class StoresCommand implements Callable<Integer> {
         description = CREDENTIALS)
     private @Nullable StoreCredentials credentials;
 
-    @Option(
-        names = "--prefix",
-        paramLabel = "PREFIX",
-        description = "Of all keys in the bucket (default: distfs).")
-    private String prefix = "distfs";
+    @Mixin private StoreRoute route = new StoreRoute();
 
     @Option(
-        names = "--virtual-host",
-        description = "Put the bucket into the host name instead of the path.")
-    private boolean virtualHost;
-
-    @Option(
-        names = "--ca-file",
-        paramLabel = "FILE",
-        converter = StoreArguments.PemFile.class,
-        description = AUTHORITIES)
-    private String caPem = "";
+        names = "--read-only",
+        description = "Only restore from it. The credentials need only get and list.")
+    private boolean isReadOnly;
 
     @Override
     public Integer call() throws IOException {
+      StoreOptions given = change(null).applyTo(StoreOptions.DEFAULT);
       var access =
           new StoreAccess(
-              endpoint, region, bucket, virtualHost, caPem, Objects.requireNonNull(credentials));
-      Store wanted = new Store(store(), access, prefix.replaceAll("^/|/$", ""));
+              endpoint,
+              region,
+              bucket,
+              route.virtualHost,
+              route.caPem,
+              Objects.requireNonNull(credentials),
+              isReadOnly ? given.readOnly() : given);
+      Store wanted = new Store(store(), access, route.prefix());
       return sendIfValid(wanted, new StoreRequest.Add(wanted));
     }
   }
@@ -180,7 +204,7 @@ final class StoresCommand implements Callable<Integer> {
       name = "update",
       mixinStandardHelpOptions = true,
       description = "Change how a store is reached, after the same test as for add.")
-  static final class Update extends OfStore {
+  static final class Update extends WithTraffic {
     /** Stands for the values that only the servers know, so that the new ones can be validated. */
     private static final StoreAccess VALID =
         new StoreAccess(
@@ -200,12 +224,15 @@ final class StoresCommand implements Callable<Integer> {
         names = "--ca-file",
         paramLabel = "FILE",
         converter = StoreArguments.PemFile.class,
-        description = AUTHORITIES)
+        description = StoreRoute.AUTHORITIES)
     private String caPem = "";
+
+    @Option(names = "--region", paramLabel = "REGION", description = "The bucket's region.")
+    private @Nullable String region;
 
     @Override
     public Integer call() throws IOException {
-      var update = new StoreRequest.Update(store(), endpoint, caPem, credentials);
+      var update = new StoreRequest.Update(store(), endpoint, caPem, credentials, change(region));
       return sendIfValid(update.applyTo(new Store(store(), VALID, "prefix")), update);
     }
   }
@@ -213,7 +240,8 @@ final class StoresCommand implements Callable<Integer> {
   @Command(
       name = "scrub",
       mixinStandardHelpOptions = true,
-      description = "Find missing and damaged objects, and delete unused ones now.")
+      description =
+          "Find missing and damaged objects, also of backups, and delete unused ones now.")
   static final class Scrub extends OfStore {
     @Mixin private MaintenanceOptions maintenance = new MaintenanceOptions();
 
@@ -280,7 +308,8 @@ final class StoresCommand implements Callable<Integer> {
   @Command(
       name = "remove",
       mixinStandardHelpOptions = true,
-      description = "Remove a store that no directory or block uses.")
+      description =
+          "Remove a store that no directory or block uses. Its backups stay in the bucket.")
   static final class Remove extends OfStore {
     @Override
     public Integer call() throws IOException {

@@ -1,42 +1,92 @@
 package io.distfs.cli.view;
 
 import io.distfs.client.backup.Head;
+import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.inspect.Printable;
+import io.distfs.shared.store.BackupId;
+import io.distfs.shared.store.BackupNote;
+import io.distfs.shared.store.BackupRecord;
+import java.time.ZoneId;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** The output of {@code distfs backup list}. */
-public record BackupView(List<Head> backups) {
+public record BackupView(List<Head> backups, Map<BackupId, BackupNote> notes) {
+  /** Also shows the recorded backups whose heads are gone, as damaged. */
+  public static BackupView of(
+      List<Head> listed, List<BackupRecord> recorded, List<BackupNote> notes) {
+    Map<BackupId, Head> heads = new TreeMap<>();
+    Map<BackupId, BackupNote> noted = new HashMap<>();
+    listed.forEach(head -> heads.put(head.id(), head));
+    notes.forEach(note -> noted.put(note.id(), note));
+    recorded.stream()
+        .map(BackupRecord::id)
+        .filter(id -> noted.getOrDefault(id, BackupNote.empty(id)).has(BackupNote.Fact.DAMAGED))
+        .forEach(
+            id -> heads.putIfAbsent(id, new Head(id, ByteString.EMPTY, ByteString.EMPTY, 0, 0, 0)));
+    return new BackupView(List.copyOf(heads.values()), noted);
+  }
+
   /** A table. */
   public String text() {
-    TextTable table = new TextTable("ID", "DIRECTORY", "SNAPSHOT", "FILES", "SIZE", "STATE");
+    TextTable table =
+        new TextTable("ID", "DIRECTORY", "SNAPSHOT", "FILES", "SIZE", "CHECKED", "STATE");
     for (Head head : backups) {
+      BackupNote note = note(head);
       table.row(
           head.id().toString(),
-          Printable.of(head.directory()),
-          Printable.of(head.snapshot()),
+          orDash(head.directory()),
+          note.has(BackupNote.Fact.SCHEDULED) ? "(scheduled)" : orDash(head.snapshot()),
           Units.count(head.files()),
           Units.bytes(head.bytes()),
-          head.isComplete() ? "complete" : "incomplete");
+          note.checkedSeconds() == 0
+              ? "-"
+              : Units.time(note.checkedSeconds(), ZoneId.systemDefault()),
+          state(head));
     }
     return backups.isEmpty() ? "No backups.\n" : table.render();
   }
 
   /** For {@code --json}. */
   public Map<String, Object> json() {
-    return Map.of("backups", backups.stream().map(BackupView::json).toList());
+    return Map.of("backups", backups.stream().map(this::json).toList());
   }
 
-  private static Map<String, Object> json(Head head) {
-    Map<String, Object> json = new LinkedHashMap<>();
+  private Map<String, @Nullable Object> json(Head head) {
+    BackupNote note = note(head);
+    Map<String, @Nullable Object> json = new LinkedHashMap<>();
     json.put("id", head.id().toString());
     json.put("directory", Printable.of(head.directory()));
     json.put("snapshot", Printable.of(head.snapshot()));
     json.put("created", head.id().seconds());
     json.put("files", head.files());
     json.put("bytes", head.bytes());
-    json.put("complete", head.isComplete());
+    json.put("complete", head.isComplete() && !note.has(BackupNote.Fact.DAMAGED));
+    json.put("state", state(head));
+    json.put("scheduled", note.has(BackupNote.Fact.SCHEDULED));
+    json.put("checked", note.checkedSeconds() == 0 ? null : Long.valueOf(note.checkedSeconds()));
     return json;
+  }
+
+  private BackupNote note(Head head) {
+    return notes.getOrDefault(head.id(), BackupNote.empty(head.id()));
+  }
+
+  private String state(Head head) {
+    if (note(head).has(BackupNote.Fact.DAMAGED)) {
+      return "damaged";
+    }
+    if (!head.isFinished()) {
+      return "incomplete";
+    }
+    return head.isPartial() ? "partial" : "complete";
+  }
+
+  private static String orDash(ByteString name) {
+    return name.length() == 0 ? "-" : Printable.of(name);
   }
 }

@@ -4,18 +4,19 @@ import io.distfs.client.backup.BackupStore;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.StorageClass;
-import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.inspect.Printable;
+import io.distfs.shared.message.FeatureLevel;
 import io.distfs.shared.message.StoreChange;
 import io.distfs.shared.runtime.RetryPolicy;
+import io.distfs.shared.store.BackupNote;
 import io.distfs.shared.store.BackupState;
 import io.distfs.shared.store.ClusterKey;
-import io.distfs.shared.store.ObjectLayout;
 import io.distfs.shared.store.ObjectRequest;
 import io.distfs.shared.transport.AdminCall;
 import io.distfs.shared.transport.AdminCaller;
 import io.distfs.shared.transport.AdminRpcs;
 import io.distfs.shared.transport.MessageKind;
+import io.distfs.shared.wire.Empty;
 import io.distfs.shared.wire.ObjectCodec;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -23,12 +24,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.function.Consumer;
-import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,15 +52,13 @@ public final class BackupClient implements BackupStore, AutoCloseable {
   private static final Set<Errno> PASSING =
       Set.of(Errno.EAGAIN, Errno.EHOSTDOWN, Errno.ETIMEDOUT, Errno.EINTR, Errno.EOPNOTSUPP);
 
-  private static final Pattern CLUSTER =
-      Pattern.compile("([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})/");
-
   private final AdminClient admin;
   private final StorageClass.InStore id;
   private final @Nullable ClusterKey key;
   private final Consumer<String> onNotice;
   private final List<Path> sockets;
   private final long index;
+  private final boolean hasNotes;
   private final AdminCaller caller;
   private volatile int socket;
   private volatile Duration outageMax = FIRST_OUTAGE_MAX;
@@ -91,6 +86,7 @@ public final class BackupClient implements BackupStore, AutoCloseable {
           "backups need an admin socket; run this as root on the host of a running server");
     }
     index = state().index();
+    hasNotes = admin.clusterState().local().level() >= FeatureLevel.SCALE;
     caller = new AdminCaller();
   }
 
@@ -106,8 +102,18 @@ public final class BackupClient implements BackupStore, AutoCloseable {
   }
 
   @Override
+  public List<BackupNote> notes() {
+    return hasNotes
+        ? outlast(OUTAGE_MAX, () -> admin.askSocket(AdminRpcs.BACKUP_NOTES, Empty.MESSAGE))
+        : List.of();
+  }
+
+  /** Taking the lock waits for its holder. */
+  @Override
   public void change(StoreChange.OfBackups change) {
-    var _ = retry(LOCK_WAIT, "waiting: ", () -> askLeader(Optional.of(change)));
+    if (hasNotes || !(change instanceof StoreChange.NoteBackups)) {
+      var _ = retry(LOCK_WAIT, "waiting: ", () -> askLeader(Optional.of(change)));
+    }
   }
 
   private Optional<BackupState> askLeader(Optional<StoreChange.OfBackups> request) {
@@ -115,30 +121,13 @@ public final class BackupClient implements BackupStore, AutoCloseable {
   }
 
   @Override
-  public List<ClusterId> clusters() {
-    return ObjectCodec.decodePage(send(new ObjectRequest.ListClusters()).header())
-        .sizes()
-        .keySet()
-        .stream()
-        .map(CLUSTER::matcher)
-        .filter(Matcher::matches)
-        .map(name -> new ClusterId(UUID.fromString(name.group(1))))
-        .toList();
+  public Set<String> directories() {
+    return ObjectCodec.decodePage(send(new ObjectRequest.ListClusters()).header()).sizes().keySet();
   }
 
   @Override
-  public void list(String start, ObjIntConsumer<String> visitor) {
-    String token = "";
-    do {
-      ObjectRequest.Page page =
-          ObjectCodec.decodePage(send(new ObjectRequest.ListObjects(start, token)).header());
-      page.sizes()
-          .forEach(
-              (name, bytes) ->
-                  visitor.accept(
-                      name, ObjectLayout.plainBytes(Math.clamp(bytes, 0, Integer.MAX_VALUE))));
-      token = page.next();
-    } while (!token.isEmpty());
+  public ObjectRequest.Page list(ObjectRequest.ListObjects request) {
+    return ObjectCodec.decodePage(send(request).header());
   }
 
   @Override

@@ -3,7 +3,6 @@ package io.distfs.client.backup;
 import io.distfs.client.backup.ObjectName.Kind;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
-import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.store.BackupId;
 import io.distfs.shared.store.ObjectRequest;
 import java.util.ArrayList;
@@ -16,19 +15,18 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Finds the backups of all clusters in a store, from its objects alone. */
-public record BackupCatalog(BackupStore store) {
+public record BackupCatalog(BackupBucket store) {
   /** The backups that the key opens, oldest first, and the number of others. */
   public record Listing(List<Head> heads, int unopened) {}
 
-  /** A backup with its complete head, or with a stand-in for a damaged one. */
+  /** A backup with its last head, or with a stand-in for a damaged one. */
   record Found(Repository repository, Head head, boolean isHeadDamaged) {}
 
-  /** A backup counts as complete only with all its tree objects, which a deletion removes first. */
+  /** A backup counts as finished only with all its tree objects, which a deletion removes first. */
   public Listing list() {
     List<Optional<Head>> heads = new ArrayList<>();
     try (Pipeline requests = new Pipeline()) {
-      for (ClusterId cluster : store.clusters()) {
-        Repository repository = new Repository(store, cluster);
+      for (Repository repository : Repository.allIn(store)) {
         Set<BackupId> ids = repository.heads().keySet();
         Map<BackupId, Integer> trees = new HashMap<>();
         repository.list(Kind.TREES, (name, _) -> trees.merge(name.backup(), 1, Integer::sum));
@@ -46,22 +44,23 @@ public record BackupCatalog(BackupStore store) {
 
   private static Optional<Head> describe(Repository repository, BackupId id, int trees) {
     return repository
-        .head(ObjectName.completeHead(id))
+        .lastHead(id)
         .map(head -> head.trees() <= trees ? head : head.with(0, Totals.NONE))
         .or(() -> repository.head(ObjectName.firstHead(id)));
   }
 
   Found find(BackupId id) {
-    for (ClusterId cluster : store.clusters()) {
-      Repository repository = new Repository(store, cluster);
-      BackupStore.Content complete =
-          store.read(repository.path(Kind.HEADS, ObjectName.completeHead(id)));
-      if (complete.isIntact()) {
-        return new Found(
-            repository, BackupFormat.decodeHead(id, complete.bytes().asBuffer()), false);
+    for (Repository repository : Repository.allIn(store)) {
+      boolean isDamaged = false;
+      for (ObjectName name : ObjectName.lastHeads(id)) {
+        BackupBucket.Content last = store.read(repository.path(Kind.HEADS, name));
+        if (last.isIntact()) {
+          return new Found(repository, Repository.decodeHead(name, last.bytes().asBuffer()), false);
+        }
+        isDamaged |= last.finding() == ObjectRequest.Finding.DAMAGED;
       }
       Optional<Head> first = repository.head(ObjectName.firstHead(id));
-      if (complete.finding() == ObjectRequest.Finding.DAMAGED) {
+      if (isDamaged) {
         return standIn(
             repository,
             first.orElseThrow(
@@ -69,7 +68,7 @@ public record BackupCatalog(BackupStore store) {
                     new FsException(
                         Errno.EACCES,
                         "the key does not open backup %s, or its heads are damaged; give the key of cluster %s with --key-file"
-                            .formatted(id, cluster))));
+                            .formatted(id, repository.cluster()))));
       }
       if (first.isPresent()) {
         throw new FsException(
@@ -78,8 +77,7 @@ public record BackupCatalog(BackupStore store) {
       }
     }
     throw new FsException(
-        Errno.ENOENT,
-        "store %s has no backup %s; see 'distfs backup list'".formatted(store.id().name(), id));
+        Errno.ENOENT, "%s has no backup %s; see 'distfs backup list'".formatted(store.label(), id));
   }
 
   /** Even a damaged head proves that all tree objects were written. */

@@ -5,7 +5,6 @@ import io.distfs.client.vfs.ToolClient;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.ByteString;
-import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.id.SnapshotIds;
@@ -13,11 +12,14 @@ import io.distfs.shared.message.Query;
 import io.distfs.shared.message.StoreChange;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.store.BackupId;
+import io.distfs.shared.store.BackupNote;
 import io.distfs.shared.store.BackupRecord;
 import io.distfs.shared.store.BackupState;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Makes one backup, under the store's lock. Not thread-safe. */
@@ -25,12 +27,37 @@ public final class BackupCreation {
   /** Between the hosts that make backups. */
   private static final Duration CLOCK_SKEW_MAX = Duration.ofMinutes(1);
 
+  /** Unfinished attempts to build on. A schedule repeats a failing one without end. */
+  private static final int ATTEMPTS_MAX = 4;
+
   private final BackupStore store;
   private final ToolClient client;
   private final BackupListener listener;
   private final SessionId session;
 
-  /** A complete backup, and the complete one that it built on. */
+  /** How a backup is made. */
+  public enum Option {
+    /** It takes nothing from earlier backups. */
+    FULL,
+    /** It leaves out files and directories with the flag {@code nodump}. */
+    EXCLUDE_NODUMP,
+    /** Its schedule may delete it. */
+    SCHEDULED
+  }
+
+  /**
+   * What to back up.
+   *
+   * @param snapshotName empty for a temporary snapshot
+   * @param snapshotRoot called once the lock is held, which may be hours later
+   */
+  public record Request(
+      InodeId directory,
+      ByteString snapshotName,
+      Supplier<InodeId> snapshotRoot,
+      Set<Option> options) {}
+
+  /** A finished backup, and the finished one that it built on. */
   public record Created(Head head, @Nullable BackupId parent, long bytesUploaded) {}
 
   /** The lock lasts until the client is closed. */
@@ -41,38 +68,35 @@ public final class BackupCreation {
     this.session = client.metadata().session().id();
   }
 
-  /**
-   * Backs up the snapshot with this root.
-   *
-   * @param isFull whether to take nothing from earlier backups
-   */
-  public Created run(InodeId root, FileName snapshot, boolean isFull) {
+  /** Files that cannot be read go to the listener, and make the backup partial. */
+  public Created run(Request request) {
     store.change(new StoreChange.LockBackups(store.id(), session));
     BackupState state = store.state();
-    if (!state.wasKeyShown()) {
-      throw new FsException(
-          Errno.EPERM,
-          "a backup is useless without the cluster key; run 'distfs stores key' first, and keep its output outside the cluster");
-    }
+    state.requireKeyShown();
     Repository repository = new Repository(store, state.cluster());
-    InodeId directory = SnapshotIds.live(root);
+    InodeId directory = request.directory();
     List<BackupRecord> earlier =
-        state.records().stream()
-            .filter(each -> each.store().equals(store.id()) && each.directory().equals(directory))
-            .toList();
-    List<BackupRecord> parents = isFull ? List.of() : parents(earlier);
+        withFewAttempts(
+            repository,
+            state.records().stream()
+                .filter(
+                    each -> each.store().equals(store.id()) && each.directory().equals(directory))
+                .toList());
+    List<BackupRecord> parents =
+        request.options().contains(Option.FULL) ? List.of() : parents(earlier);
+    InodeId root = request.snapshotRoot().get();
     var first =
         new Head(
             newId(earlier),
             client.metadata().queryBytes(new Query.GetPath(directory)),
-            ByteString.wrap(snapshot.bytes()),
+            request.snapshotName(),
             0,
             0,
             0);
     repository.write(Kind.HEADS, ObjectName.firstHead(first.id()), BackupFormat.encodeHead(first));
     Created created;
     try {
-      created = upload(repository, root, first, parents);
+      created = upload(repository, root, first, parents, request.options());
     } catch (FsException e) {
       throw new FsException(
           e.errno(),
@@ -86,6 +110,21 @@ public final class BackupCreation {
     }
     earlier.stream().filter(each -> !each.isFinal()).forEach(each -> retire(repository, each.id()));
     return created;
+  }
+
+  /** Retires the attempts that came least far, and returns the other records. */
+  private List<BackupRecord> withFewAttempts(Repository repository, List<BackupRecord> all) {
+    List<BackupRecord> surplus =
+        all.stream()
+            .filter(each -> !each.isFinal())
+            .sorted(
+                Comparator.comparingInt(BackupRecord::trees)
+                    .thenComparing(BackupRecord::id)
+                    .reversed())
+            .skip(ATTEMPTS_MAX)
+            .toList();
+    surplus.forEach(each -> retire(repository, each.id()));
+    return all.stream().filter(each -> !surplus.contains(each)).toList();
   }
 
   /**
@@ -112,19 +151,29 @@ public final class BackupCreation {
   }
 
   private Created upload(
-      Repository repository, InodeId root, Head first, List<BackupRecord> parents) {
+      Repository repository,
+      InodeId root,
+      Head first,
+      List<BackupRecord> parents,
+      Set<Option> options) {
     BackupId id = first.id();
     record(id, root, 0, false);
+    if (options.contains(Option.SCHEDULED)) {
+      store.note(BackupNote.Event.SCHEDULED, List.of(id));
+    }
     try (var index = new ParentIndex();
         var writer =
             new BackupWriter(repository, id, trees -> record(id, root, trees, false), listener);
-        var walk = new SourceWalk(new SourceFiles(client), index, writer)) {
-      index.load(repository, parents, listener);
+        var walk =
+            new SourceWalk(
+                new SourceFiles(client), index, writer, options.contains(Option.EXCLUDE_NODUMP))) {
+      index.load(repository, parents, store.noted(BackupNote.Fact.DAMAGED), listener);
       walk.run(root);
       Head head = writer.finish(first);
       // The commit: it proves that the lock was never lost, and every later deletion sees it.
       record(id, root, head.trees(), true);
       publish(repository, head);
+      store.note(head.finishing(), List.of(id));
       return new Created(
           head,
           !parents.isEmpty() && parents.getFirst().isFinal() ? parents.getFirst().id() : null,
@@ -139,7 +188,7 @@ public final class BackupCreation {
   }
 
   private void publish(Repository repository, Head head) {
-    ObjectName name = ObjectName.completeHead(head.id());
+    ObjectName name = head.name();
     repository.write(Kind.HEADS, name, BackupFormat.encodeHead(head));
     if (store.state().records().stream().noneMatch(each -> each.id().equals(head.id()))) {
       repository.delete(Kind.HEADS, name);

@@ -11,6 +11,8 @@ import io.distfs.shared.wire.WireWriter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * The plaintext of heads and tree objects. Decoders throw FsException EBADMSG, or EPROTO for a
@@ -47,8 +49,17 @@ final class BackupFormat {
   }
 
   static ByteBuffer encodeTree(List<Item> items) {
+    return pack(out -> Decoding.writeAll(out, items, ItemCodec::write));
+  }
+
+  static List<Item> decodeTree(ByteBuffer bytes) {
+    return unpack("tree of a backup", bytes, reader -> readRest(reader, ItemCodec::read));
+  }
+
+  /** The version, the length of a body, and the packed body. */
+  static ByteBuffer pack(Consumer<WireWriter> writing) {
     WireWriter body = new WireWriter();
-    Decoding.writeAll(body, items, ItemCodec::write);
+    writing.accept(body);
     WireWriter out = new WireWriter();
     out.u8(VERSION);
     out.u31("length", body.size(), ObjectRequest.BYTES_MAX);
@@ -56,23 +67,22 @@ final class BackupFormat {
     return out.toBuffer();
   }
 
-  static List<Item> decodeTree(ByteBuffer bytes) {
-    WireReader in = new WireReader("tree of a backup", afterVersion(bytes));
+  static <T> T unpack(String what, ByteBuffer bytes, Function<WireReader, T> reading) {
+    WireReader in = new WireReader(what, afterVersion(bytes));
     int length = in.u31("length", ObjectRequest.BYTES_MAX);
     byte[] body = Zstd.unpack(in.raw(in.remaining()), length);
     if (body == null) {
       throw in.invalid("want a zstd frame of " + length + " bytes", null);
     }
-    return Decoding.decode(
-        "tree of a backup",
-        ByteBuffer.wrap(body),
-        reader -> {
-          List<Item> items = new ArrayList<>();
-          while (reader.remaining() > 0) {
-            items.add(ItemCodec.read(reader));
-          }
-          return items;
-        });
+    return Decoding.decode(what, ByteBuffer.wrap(body), reading);
+  }
+
+  static <T> List<T> readRest(WireReader reader, Function<WireReader, T> element) {
+    List<T> all = new ArrayList<>();
+    while (reader.remaining() > 0) {
+      all.add(element.apply(reader));
+    }
+    return all;
   }
 
   private static ByteBuffer afterVersion(ByteBuffer bytes) {

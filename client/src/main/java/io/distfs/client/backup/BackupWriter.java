@@ -18,7 +18,9 @@ import java.util.function.IntConsumer;
  * that it references, so each is a checkpoint from which a later command resumes. Not thread-safe.
  */
 final class BackupWriter implements AutoCloseable {
-  private static final int TREE_BYTES = 1 << 20;
+  /** Restoring one file downloads one tree object. */
+  private static final int TREE_BYTES = 256 << 10;
+
   private static final long CHECKPOINT_NANOS = TimeUnit.MINUTES.toNanos(5);
 
   /** After that at each doubling, until time comes first. */
@@ -32,6 +34,8 @@ final class BackupWriter implements AutoCloseable {
   private final List<Item> items = new ArrayList<>();
 
   private final UploadedChunks chunks = new UploadedChunks();
+  private final Manifest manifest = new Manifest();
+  private final IndexWriter index = new IndexWriter();
 
   /** Of the closed chunk objects. */
   private final DiskMap lengths = new DiskMap();
@@ -45,6 +49,7 @@ final class BackupWriter implements AutoCloseable {
   private long checkpointBytes = FIRST_CHECKPOINT_BYTES;
   private long checkpointNanos = Scheduler.current().nanos();
   private Totals totals = Totals.NONE;
+  private boolean isPartial;
 
   /**
    * @param onCheckpoint receives the number of tree objects, after each but the last
@@ -90,10 +95,25 @@ final class BackupWriter implements AutoCloseable {
     }
   }
 
-  /** Writes a last tree object, even an empty one, and returns the complete head. */
+  /** Marks the current file as one that could not be read. */
+  void omit(String path, String cause) {
+    isPartial = true;
+    listener.omitted(path, cause);
+    add(Item.Chunk.UNREADABLE);
+  }
+
+  /**
+   * Writes a last tree object, even an empty one, and what describes them all. Returns the last
+   * head.
+   */
   Head finish(Head first) {
     closeTree();
-    return first.with(trees, totals);
+    index.write(
+        trees, (content, number) -> upload(Kind.INDEXES, new ObjectName(id, number), content));
+    manifest.write(
+        (content, number) -> upload(Kind.MANIFESTS, new ObjectName(id, number), content));
+    uploads.drain();
+    return first.with(trees, totals).partialIf(isPartial);
   }
 
   long uploadedBytes() {
@@ -113,7 +133,11 @@ final class BackupWriter implements AutoCloseable {
     closeObject();
     uploads.drain();
     items.replaceAll(this::withLength);
-    upload(Kind.TREES, new ObjectName(id, trees++), BackupFormat.encodeTree(items));
+    var name = new ObjectName(id, trees++);
+    ByteBuffer tree = BackupFormat.encodeTree(items);
+    manifest.add(name, tree.remaining(), items);
+    upload(Kind.TREES, name, tree);
+    index.add(name.number(), items);
     uploads.drain();
     items.clear();
 
@@ -144,5 +168,7 @@ final class BackupWriter implements AutoCloseable {
     uploads.close();
     chunks.close();
     lengths.close();
+    manifest.close();
+    index.close();
   }
 }

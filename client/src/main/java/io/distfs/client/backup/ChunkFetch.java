@@ -28,7 +28,7 @@ record ChunkFetch(Repository repository) {
   private static List<List<Item.Chunk>> plan(List<Item> items) {
     Map<ObjectName, List<Item.Chunk>> byObject = new LinkedHashMap<>();
     for (Item item : items) {
-      if (item instanceof Item.Chunk chunk) {
+      if (item instanceof Item.Chunk chunk && !chunk.isUnreadable()) {
         byObject.computeIfAbsent(chunk.range().object(), _ -> new ArrayList<>()).add(chunk);
       }
     }
@@ -52,7 +52,7 @@ record ChunkFetch(Repository repository) {
     Item.Range first = group.getFirst().range();
     int from = first.from();
     int to = group.getLast().range().to();
-    BackupStore.Content content =
+    BackupBucket.Content content =
         repository
             .store()
             .read(repository.path(Kind.CHUNKS, first.object()), first.objectBytes(), from, to);

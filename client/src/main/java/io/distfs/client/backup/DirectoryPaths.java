@@ -1,9 +1,12 @@
 package io.distfs.client.backup;
 
 import io.distfs.shared.fs.ByteString;
+import io.distfs.shared.fs.FileName;
 import io.distfs.shared.inspect.Printable;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
+import java.util.stream.Collectors;
 
 /** The directories of a tree, to name a file in a message. Not thread-safe. */
 final class DirectoryPaths implements AutoCloseable {
@@ -25,19 +28,36 @@ final class DirectoryPaths implements AutoCloseable {
     return "lost+found." + inode;
   }
 
+  /** The entry that was added for an inode. */
+  Item.Link linkOf(long inode) {
+    return links.from(positions.get(DiskMap.Key.of(inode))).next();
+  }
+
   /** Relative to the root, and printable. */
   String of(Item.Link entry) {
-    Deque<String> names = new ArrayDeque<>();
+    List<FileName> names = names(entry);
+    return names.isEmpty()
+        ? "."
+        : names.stream()
+            .map(name -> Printable.of(ByteString.wrap(name.bytes())))
+            .collect(Collectors.joining("/"));
+  }
+
+  /** From the root. */
+  List<FileName> names(Item.Link entry) {
+    Deque<FileName> names = new ArrayDeque<>();
     for (Item.Link at = entry; at.parent() != Item.NO_PARENT; ) {
-      names.push(Printable.of(ByteString.wrap(at.name().bytes())));
-      long position = positions.get(DiskMap.Key.of(at.parent()));
-      if (position == DiskMap.ABSENT) {
-        names.push(substitute(at.parent()));
+      names.push(at.name());
+      if (at.parent() == Item.TOP) {
         break;
       }
-      at = links.from(position).next();
+      if (!positions.contains(DiskMap.Key.of(at.parent()))) {
+        names.push(FileName.of(substitute(at.parent())));
+        break;
+      }
+      at = linkOf(at.parent());
     }
-    return names.isEmpty() ? "." : String.join("/", names);
+    return List.copyOf(names);
   }
 
   @Override

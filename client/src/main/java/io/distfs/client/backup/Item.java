@@ -7,6 +7,7 @@ import io.distfs.shared.fs.FileType;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.fs.Versions;
 import io.distfs.shared.setting.Setting;
+import io.distfs.shared.store.BackupId;
 import io.distfs.shared.wire.WireLimits;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -19,6 +20,9 @@ import java.util.Map;
 sealed interface Item {
   /** The parent of the backup's root. */
   long NO_PARENT = 0;
+
+  /** The parent of a single file that is taken out of a backup. No stored item has it. */
+  long TOP = -1;
 
   /** An inode, under the first of its names. */
   record Node(
@@ -36,6 +40,10 @@ sealed interface Item {
       return link.inode();
     }
 
+    Node as(Link other) {
+      return new Node(other, stat, target, xattrs, settings);
+    }
+
     /** Roughly what its xattrs take on the heap. */
     int heapBytes() {
       return xattrs.values().stream()
@@ -51,6 +59,16 @@ sealed interface Item {
   record Chunk(long offset, int length, ByteString sha256, Range range) implements Item {
     /** No chunk crosses a multiple of this. */
     static final int BYTES_MAX = 1 << 20;
+
+    /** No backup has this object, so every version names the file as lost. */
+    private static final Range NOWHERE = new Range(new ObjectName(new BackupId(0, 0), 0), 1, 0, 1);
+
+    /** Stands for the data of a file that could not be read. */
+    static final Chunk UNREADABLE = new Chunk(0, 0, hash(new byte[0]), NOWHERE);
+
+    boolean isUnreadable() {
+      return range.equals(NOWHERE);
+    }
 
     static ByteString hash(byte[] data) {
       try {

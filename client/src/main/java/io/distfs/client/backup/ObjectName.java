@@ -3,6 +3,7 @@ package io.distfs.client.backup;
 import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.store.BackupId;
 import io.distfs.shared.store.ObjectRequest;
+import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -16,7 +17,13 @@ record ObjectName(BackupId backup, int number) {
   enum Kind {
     HEADS,
     TREES,
-    CHUNKS;
+    CHUNKS,
+    /** See {@link PathIndex}. */
+    INDEXES,
+    /** See {@link Manifest}. */
+    MANIFESTS,
+    /** Markers with the names of chunk objects that no new backup may use. */
+    DAMAGED;
 
     String directory(ClusterId cluster) {
       return ObjectRequest.directory(cluster) + name().toLowerCase(Locale.ROOT) + "/";
@@ -31,6 +38,19 @@ record ObjectName(BackupId backup, int number) {
   /** The head that is written last and deleted first. */
   static ObjectName completeHead(BackupId backup) {
     return new ObjectName(backup, 1);
+  }
+
+  /**
+   * In place of the complete head, if files are missing. Version 0.3.0 takes the backup for
+   * unfinished.
+   */
+  static ObjectName partialHead(BackupId backup) {
+    return new ObjectName(backup, 2);
+  }
+
+  /** The heads of which a finished backup has one. */
+  static List<ObjectName> lastHeads(BackupId backup) {
+    return List.of(completeHead(backup), partialHead(backup));
   }
 
   /** Of a name within its directory; null for one that no backup has written. */

@@ -29,7 +29,7 @@ final class Pipeline implements AutoCloseable {
 
   /** For requests to the store. */
   Pipeline() {
-    this(BackupStore.PARALLEL_MAX, 0);
+    this(BackupBucket.PARALLEL_MAX, 0);
   }
 
   /**

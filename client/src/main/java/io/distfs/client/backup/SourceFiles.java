@@ -66,9 +66,12 @@ record SourceFiles(ToolClient client) {
   }
 
   private Map<Setting, Long> settings(InodeId directory) {
-    return ((Answer.Settings) client.metadata().query(new Query.GetSettings(directory)))
-        .settings()
-        .setBy(directory);
+    Map<Setting, Long> own =
+        ((Answer.Settings) client.metadata().query(new Query.GetSettings(directory)))
+            .settings()
+            .setBy(directory);
+    own.keySet().removeIf(Setting::isOfBackups);
+    return own;
   }
 
   /** Visits a file's runs in order. They do not depend on how its data is cut into extents. */

@@ -1,11 +1,13 @@
 package io.distfs.client.backup;
 
 import io.distfs.client.vfs.Vfs;
+import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.DirectoryEntry;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.FileType;
+import io.distfs.shared.fs.InodeFlags;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SnapshotIds;
 import io.distfs.shared.message.Answer;
@@ -15,8 +17,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks a snapshot breadth first into a {@link BackupWriter}, reading ahead. Any failure to read
- * ends the walk. Not thread-safe.
+ * Walks a snapshot breadth first into a {@link BackupWriter}, reading ahead. A file whose data
+ * gives EIO is omitted; any other failure ends the walk. Not thread-safe.
  */
 final class SourceWalk implements AutoCloseable {
   /** The client keeps the map of an open file, so a large one is reopened after so many chunks. */
@@ -30,13 +32,18 @@ final class SourceWalk implements AutoCloseable {
   private final SourceFiles source;
   private final ParentIndex parent;
   private final BackupWriter writer;
+  private final boolean excludesNoDump;
   private final Pipeline reads = new Pipeline(STEPS_MAX, AHEAD_BYTES_MAX);
   private final DirectoryPaths directories = new DirectoryPaths();
   private final DiskMap linked = new DiskMap();
   private Vfs.@Nullable OpenFile open;
   private int chunksSinceOpen;
 
-  SourceWalk(SourceFiles source, ParentIndex parent, BackupWriter writer) {
+  /** The rest of this file is not read, since each failure may take the whole deadline. */
+  private volatile long unreadableInode;
+
+  SourceWalk(SourceFiles source, ParentIndex parent, BackupWriter writer, boolean excludesNoDump) {
+    this.excludesNoDump = excludesNoDump;
     this.source = source;
     this.parent = parent;
     this.writer = writer;
@@ -51,7 +58,10 @@ final class SourceWalk implements AutoCloseable {
       do {
         page = source.list(inode, cookie);
         for (DirectoryEntry entry : page.entries()) {
-          visit(directory.inode(), entry.name(), Objects.requireNonNull(entry.attributes()));
+          Attributes attributes = Objects.requireNonNull(entry.attributes());
+          if (!excludesNoDump || (attributes.flags() & InodeFlags.NO_DUMP) == 0) {
+            visit(directory.inode(), entry.name(), attributes);
+          }
           cookie = entry.cookie();
         }
       } while (!page.end());
@@ -94,13 +104,13 @@ final class SourceWalk implements AutoCloseable {
     } else if (size > 0
         && size <= Item.Chunk.BYTES_MAX
         && file.content().allocatedBytes() >= size) {
-      read(link, size, () -> source.readAll(file));
+      read(link, file.inode(), size, () -> source.readAll(file));
     } else {
       source.runs(
           file,
           run -> {
             Vfs.OpenFile opened = opened(file.inode());
-            read(link, run.length(), () -> source.read(opened, run));
+            read(link, file.inode(), run.length(), () -> source.read(opened, run));
           });
       release();
     }
@@ -127,21 +137,32 @@ final class SourceWalk implements AutoCloseable {
   }
 
   /** A failure is worded on this thread, which owns the paths. */
-  private void read(Item.Link link, long bytes, Supplier<SourceFiles.Data> reading) {
+  private void read(Item.Link link, InodeId file, long bytes, Supplier<SourceFiles.Data> reading) {
     reads.<Runnable>submit(
         bytes,
         () -> {
+          if (unreadableInode == link.inode()) {
+            return () -> {};
+          }
           try {
             SourceFiles.Data data = reading.get();
             return () -> add(data);
           } catch (FsException e) {
-            return () -> fail(link, e);
+            return () -> fail(link, file, e);
           }
         },
         Runnable::run);
   }
 
-  private void fail(Item.Link link, FsException cause) {
+  private void fail(Item.Link link, InodeId file, FsException cause) {
+    if (cause.errno() == Errno.EIO) {
+      if (unreadableInode != link.inode()) {
+        Attributes _ = source.attributes(file); // throws if the cluster or the snapshot is gone
+        unreadableInode = link.inode();
+        writer.omit(directories.of(link), cause.detail());
+      }
+      return;
+    }
     throw new FsException(
         cause.errno(),
         "cannot read %s (%s); see 'distfs health'"

@@ -4,19 +4,24 @@ import io.distfs.client.vfs.ToolClient;
 import io.distfs.client.vfs.Vfs;
 import io.distfs.shared.fs.AccessListNames;
 import io.distfs.shared.fs.AttributeChange;
+import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.fs.NewMode;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.Query;
 import io.distfs.shared.message.Result;
 import io.distfs.shared.setting.Setting;
 import io.distfs.shared.setting.SettingsOwner;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Makes the inodes of a restored tree. Each call is durable when it returns. Thread-safe. */
 record TargetFiles(ToolClient client) {
@@ -33,6 +38,29 @@ record TargetFiles(ToolClient client) {
 
   InodeId make(InodeId parent, Item.Node node) {
     return make(parent, node.link().name(), node.type(), node.stat().rdev(), node.target());
+  }
+
+  /** Null if there is no such entry. */
+  @Nullable Attributes find(InodeId parent, FileName name) {
+    var chain = (Answer.Chain) client.metadata().query(new Query.Lookup(parent, List.of(name), 0));
+    return chain.steps().isEmpty() ? null : chain.steps().getFirst();
+  }
+
+  /**
+   * What an interrupted restore has made for a node, changeable again; null if there is nothing.
+   */
+  @Nullable InodeId reuse(InodeId parent, Item.Node node) {
+    Attributes found = find(parent, node.link().name());
+    if (found == null || found.type() != node.type()) {
+      return null;
+    }
+    if (found.flags() != 0) {
+      mutate(new Mutation.SetFlags(found.inode(), 0, Credentials.ROOT));
+    }
+    if (found.type() == FileType.DIRECTORY && !found.bare()) {
+      disinherit(found.inode());
+    }
+    return found.inode();
   }
 
   private InodeId make(InodeId parent, FileName name, FileType type, long rdev, ByteString target) {
@@ -95,7 +123,7 @@ record TargetFiles(ToolClient client) {
 
   void setSettings(InodeId directory, Item.Node node, Predicate<Setting> wanted) {
     Map<Setting, Long> values = new TreeMap<>(node.settings());
-    values.keySet().removeIf(wanted.negate());
+    values.keySet().removeIf(wanted.negate().or(Setting::isOfBackups));
     if (!values.isEmpty()) {
       mutate(new Mutation.ChangeSettings(SettingsOwner.of(directory), values));
     }

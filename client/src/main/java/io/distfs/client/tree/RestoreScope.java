@@ -91,6 +91,7 @@ final class RestoreScope {
    */
   Map<Setting, Long> missingSettings(Node wanted, @Nullable Node now) {
     Map<Setting, Long> missing = own(wanted.inode());
+    missing.keySet().removeIf(Setting::isOfBackups);
     if (now != null && !missing.isEmpty()) {
       missing.entrySet().removeAll(own(now.inode()).entrySet());
       if (missing.containsKey(Setting.SNAPSHOTS) && hasScheduledSnapshots(now.live())) {

@@ -8,6 +8,7 @@ import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.NewMode;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.transport.PeerRpc;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -23,22 +24,30 @@ public record ToolClient(Vfs vfs, MetadataClient metadata) implements AutoClosea
 
   /** Connects, with the machine key in this file. */
   public static ToolClient connect(List<HostPort> servers, String name, Path key) {
-    String user = ClientSettings.SERVER_USER_DEFAULT;
     return of(
         DistfsClient.connect(
-            new ClientSettings(
-                    servers,
-                    name,
-                    ClientSettings.OPERATION_DEADLINE_DEFAULT,
-                    ClientSettings.CACHE_TIMEOUT_DEFAULT,
-                    CACHE_BYTES,
-                    WRITE_BUFFER_BYTES,
-                    READAHEAD_BYTES,
-                    ClientSettings.WRITEBACK_AGE_DEFAULT,
-                    AccessTimePolicy.NONE,
-                    false,
-                    user)
-                .withMachine(new Machine(key, servers, user))));
+            settings(servers, name)
+                .withMachine(new Machine(key, servers, ClientSettings.SERVER_USER_DEFAULT))));
+  }
+
+  /** Connects over a given transport, which it takes over. */
+  public static ToolClient connectOver(PeerRpc rpc, List<HostPort> servers, String name) {
+    return of(DistfsClient.connectOver(rpc, settings(servers, name)).vfs());
+  }
+
+  private static ClientSettings settings(List<HostPort> servers, String name) {
+    return new ClientSettings(
+        servers,
+        name,
+        ClientSettings.OPERATION_DEADLINE_DEFAULT,
+        ClientSettings.CACHE_TIMEOUT_DEFAULT,
+        CACHE_BYTES,
+        WRITE_BUFFER_BYTES,
+        READAHEAD_BYTES,
+        ClientSettings.WRITEBACK_AGE_DEFAULT,
+        AccessTimePolicy.NONE,
+        false,
+        ClientSettings.SERVER_USER_DEFAULT);
   }
 
   static ToolClient of(Vfs vfs) {

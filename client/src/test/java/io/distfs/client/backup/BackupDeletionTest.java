@@ -7,8 +7,10 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.StorageClass;
+import io.distfs.shared.id.SessionId;
 import io.distfs.shared.store.BackupId;
 import io.distfs.shared.store.BackupRecord;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -58,10 +60,48 @@ class BackupDeletionTest {
     BackupId newer = growAndCreate();
     store.damage.put(store.find("trees/" + older), 0);
     store.damage.put(store.find("trees/" + newer), 0);
+    store.objects.keySet().removeIf(name -> name.contains("manifests"));
     assertThatThrownBy(() -> site.delete(older)).hasMessageContaining(newer.toString());
     assertThat(store.objects.keySet()).filteredOn(name -> name.contains("chunks")).hasSize(2);
     site.delete(newer);
     site.delete(older);
+    assertThat(store.objects).isEmpty();
+  }
+
+  @Test
+  void severalBackupsAreDeletedWithoutReadingATree() {
+    List<BackupId> old = List.of(growAndCreate(), growAndCreate());
+    BackupId newest = growAndCreate();
+
+    site.failAt("read .*trees.*");
+    new BackupDeletion(store, new SessionId(-1)).run(old);
+    site.failAt("");
+
+    assertThat(site.list()).map(Head::id).containsExactly(newest);
+    site.assertRestores(newest);
+  }
+
+  @Test
+  void aBackupWithoutARecordKeepsItsDataThoughItsHeadIsNotListed() {
+    BackupId older = growAndCreate();
+    BackupId newer = growAndCreate();
+    store.records.remove(newer);
+    store.isListed = name -> !name.contains("heads/" + newer);
+
+    new BackupDeletion(store, new SessionId(-1)).prune(List.of(older));
+
+    site.assertRestores(newer);
+  }
+
+  @Test
+  void anObjectThatCannotBeDeletedHoldsUpNoOtherAndALaterPruningRemovesIt() {
+    BackupId id = growAndCreate();
+    site.failAt("delete .*trees.*");
+    assertThatThrownBy(() -> site.delete(id)).hasMessageContaining("outage");
+    assertThat(store.bytes("chunks")).isZero();
+
+    site.failAt("");
+    new BackupDeletion(store, new SessionId(-9)).prune(List.of());
     assertThat(store.objects).isEmpty();
   }
 

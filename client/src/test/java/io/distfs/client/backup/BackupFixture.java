@@ -7,11 +7,14 @@ import io.distfs.client.vfs.FakeTools;
 import io.distfs.client.vfs.ToolClient;
 import io.distfs.client.vfs.Vfs;
 import io.distfs.shared.checksum.Crc32c;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.DirectoryEntry;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.FileType;
+import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.id.SnapshotIds;
@@ -20,13 +23,16 @@ import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.message.Result;
 import io.distfs.shared.store.BackupId;
+import io.distfs.shared.store.BackupRecord;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /** A directory in a fake cluster, and a store for its backups. */
 final class BackupFixture implements BackupListener, AutoCloseable {
@@ -61,18 +67,23 @@ final class BackupFixture implements BackupListener, AutoCloseable {
   }
 
   /** Of a new snapshot, in a new session. */
-  BackupCreation.Created create() {
+  BackupCreation.Created create(BackupCreation.Option... options) {
     FileName name = newName();
     var taken = (Result.Granted) client.metadata().mutate(new Mutation.TakeSnapshot(top, name));
     try (ToolClient own = FakeTools.connect(cluster)) {
       return new BackupCreation(store, own, this)
-          .run(SnapshotIds.of(taken.first(), top), name, false);
+          .run(
+              new BackupCreation.Request(
+                  top,
+                  ByteString.wrap(name.bytes()),
+                  () -> SnapshotIds.of(taken.first(), top),
+                  Set.of(options)));
     }
   }
 
   void delete(BackupId id) {
     names++;
-    new BackupDeletion(store, new SessionId(-names)).run(id);
+    new BackupDeletion(store, new SessionId(-names)).run(List.of(id));
   }
 
   List<Head> list() {
@@ -80,15 +91,62 @@ final class BackupFixture implements BackupListener, AutoCloseable {
   }
 
   InodeId restore(BackupId id) {
-    FileName name = newName();
+    return restore(id, "", newName());
+  }
+
+  InodeId restore(BackupId id, String path, FileName name) {
     try (ToolClient own = FakeTools.connect(cluster)) {
-      new BackupRestore(store, id, this).into(own, InodeId.ROOT, name);
+      new BackupRestore(store, id, new BackupPath(path), this)
+          .into(own, InodeId.ROOT, name, _ -> {});
     }
     return ((Answer.Chain)
             client.metadata().query(new Query.Lookup(InodeId.ROOT, List.of(name), 0)))
         .steps()
         .getFirst()
         .inode();
+  }
+
+  /** Writes a backup of these items, which no filesystem need allow. */
+  BackupId forge(Consumer<BackupWriter> items) {
+    var id = new BackupId(++names, 0);
+    var repository = new Repository(store, MemoryStore.CLUSTER);
+    try (var writer = new BackupWriter(repository, id, _ -> {}, this)) {
+      writer.add(node(Item.NO_PARENT, "root", 1, FileType.DIRECTORY, 0));
+      items.accept(writer);
+      Head head = writer.finish(new Head(id, ByteString.of("/top"), ByteString.EMPTY, 0, 0, 0));
+      repository.write(ObjectName.Kind.HEADS, head.name(), BackupFormat.encodeHead(head));
+      store.records.put(id, new BackupRecord(store.id(), id, top, head.trees(), true));
+      return id;
+    }
+  }
+
+  static Item.Node node(long parent, String name, long inode, FileType type, int size) {
+    var time = new Timestamp(1_000_000 + inode, 0);
+    return new Item.Node(
+        new Item.Link(parent, FileName.of(name), inode),
+        new Item.Stat(type.modeBits() | 0755, 0, 1, 0, 0, 0, size, 1, time, time),
+        ByteString.EMPTY,
+        Map.of(),
+        Map.of());
+  }
+
+  static void addFile(BackupWriter writer, long parent, String name, long inode, String text) {
+    ByteString bytes = ByteString.of(text);
+    writer.add(node(parent, name, inode, FileType.REGULAR, bytes.length()));
+    if (bytes.length() > 0) {
+      var data = new SourceFiles.Data(0, bytes, Item.Chunk.hash(bytes.toByteArray()));
+      writer.add(new Item.Chunk(0, bytes.length(), data.sha256(), writer.store(data)));
+    }
+    writer.add(new Item.End());
+  }
+
+  void failAt(String pattern) {
+    store.before =
+        request -> {
+          if (request.matches(pattern)) {
+            throw new FsException(Errno.EIO, "outage");
+          }
+        };
   }
 
   void assertRestores(BackupId id) {
@@ -135,6 +193,11 @@ final class BackupFixture implements BackupListener, AutoCloseable {
   @Override
   public void lost(String path) {
     lost.add(path);
+  }
+
+  @Override
+  public void omitted(String path, String cause) {
+    lost.add(path + ": " + cause);
   }
 
   @Override

@@ -87,4 +87,19 @@ ada6383dfd64ef2d535776c6138750448aacada595401cc627b461244763344945241215ea3ca7c5
   private static Item.Stat stat(long size, long version, int nanos) {
     return new Item.Stat(0, 0, 1, 0, 0, 0, size, version, Timestamp.EPOCH, new Timestamp(0, nanos));
   }
+
+  @Test
+  void theGoldenManifestAndIndexAreRead() {
+    assertThat(
+            Manifest.Part.decode(bytes("011600000000016400000000000000070000000100000032000000")))
+        .isEqualTo(
+            new Manifest.Part(
+                false,
+                List.of(new Manifest.Entry(ObjectName.Kind.TREES, new ObjectName(ID, 1), 50))));
+    assertThat(PathIndex.Shard.decode(bytes("01140000000200000009000000000000000100000003000000")))
+        .isEqualTo(
+            new PathIndex.Shard(2, List.of(new PathIndex.Entry(9, new PathIndex.Position(1, 3)))));
+    assertThat(PathIndex.pathKey(PathIndex.ROOT_KEY, FileName.of("a")))
+        .isEqualTo(0x35ffa2d71294121aL);
+  }
 }

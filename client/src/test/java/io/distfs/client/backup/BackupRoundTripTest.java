@@ -4,12 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distfs.client.vfs.Vfs;
-import io.distfs.shared.error.Errno;
-import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileName;
+import io.distfs.shared.fs.InodeFlags;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.store.BackupId;
@@ -139,10 +138,10 @@ class BackupRoundTripTest {
   @Test
   void aFailedCreationResumesWithinAFile() {
     site.file(site.top, "f", 22 * MIB);
-    failAt("write .*chunks.*-5");
+    site.failAt("write .*chunks.*-5");
     assertThatThrownBy(site::create).hasMessageContaining("did not finish");
     assertThat(site.list()).map(Head::isComplete).containsExactly(false);
-    failAt("");
+    site.failAt("");
     BackupCreation.Created resumed = site.create();
     assertThat(resumed.bytesUploaded()).isLessThan(6L * MIB);
     assertThat(site.list()).containsExactly(resumed.head());
@@ -178,18 +177,34 @@ class BackupRoundTripTest {
     site.file(site.top, "f", 10);
     BackupId id = site.create().head().id();
     for (String kind : List.of("heads", "trees", "chunks")) {
-      failAt("read .*" + kind + ".*");
+      site.failAt("read .*" + kind + ".*");
       assertThatThrownBy(() -> site.restore(id)).hasMessageContaining("outage");
     }
     assertThat(site.lost).isEmpty();
   }
 
-  private void failAt(String pattern) {
-    store.before =
-        request -> {
-          if (request.matches(pattern)) {
-            throw new FsException(Errno.EIO, "outage");
-          }
-        };
+  @Test
+  void whatHasTheFlagNodumpIsLeftOutOnRequest() {
+    site.file(site.top, "kept", 10);
+    InodeId cache = site.files.makeDirectory(site.top, FileName.of("cache"));
+    site.file(cache, "below", 10);
+    site.files.mutate(new Mutation.SetFlags(cache, InodeFlags.NO_DUMP, Credentials.ROOT));
+
+    assertThat(
+            site.describe(
+                site.restore(site.create(BackupCreation.Option.EXCLUDE_NODUMP).head().id())))
+        .containsOnlyKeys("kept");
+    site.assertRestores(site.create().head().id());
+  }
+
+  @Test
+  void attemptsThatKeepFailingDoNotPileUp() {
+    site.file(site.top, "f", 10);
+    site.failAt("write .*chunks.*");
+    for (int attempt = 0; attempt < 9; attempt++) {
+      assertThatThrownBy(site::create).hasMessageContaining("did not finish");
+    }
+
+    assertThat(site.list()).hasSize(5);
   }
 }

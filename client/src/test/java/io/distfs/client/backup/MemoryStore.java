@@ -10,22 +10,27 @@ import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.StoreChange;
 import io.distfs.shared.store.BackupId;
+import io.distfs.shared.store.BackupNote;
 import io.distfs.shared.store.BackupRecord;
 import io.distfs.shared.store.BackupState;
+import io.distfs.shared.store.ObjectLayout;
 import io.distfs.shared.store.ObjectRequest;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
-import java.util.function.ObjIntConsumer;
 import java.util.function.Predicate;
 
 /** A store whose lock goes to whoever asks last, as if the holder's session had expired. */
 final class MemoryStore implements BackupStore {
-  private static final ClusterId CLUSTER = new ClusterId(new UUID(1, 1));
+  static final ClusterId CLUSTER = new ClusterId(new UUID(1, 1));
 
   final Map<String, ByteString> objects = new ConcurrentSkipListMap<>();
 
@@ -38,6 +43,8 @@ final class MemoryStore implements BackupStore {
   volatile Consumer<String> before = _ -> {};
 
   final Map<BackupId, BackupRecord> records = new ConcurrentSkipListMap<>();
+  final LongAdder bytesRead = new LongAdder();
+  private final Map<BackupId, BackupNote> notes = new ConcurrentHashMap<>();
   private volatile SessionId holder = SessionId.SYSTEM;
 
   String find(String part) {
@@ -58,36 +65,70 @@ final class MemoryStore implements BackupStore {
   @Override
   public void change(StoreChange.OfBackups change) {
     before.accept("change");
-    if (!(change instanceof StoreChange.LockBackups) && !holder.equals(change.session())) {
-      throw new FsException(Errno.ENOLCK, "lost the lock");
-    }
     switch (change) {
       case StoreChange.LockBackups lock -> holder = lock.session();
-      case StoreChange.RecordBackup put -> records.put(put.backup().id(), put.backup());
-      case StoreChange.DropBackup drop -> records.remove(drop.id());
+      case StoreChange.RecordBackup put -> {
+        requireLock(put.session());
+        records.put(put.backup().id(), put.backup());
+      }
+      case StoreChange.DropBackup drop -> {
+        requireLock(drop.session());
+        records.remove(drop.id());
+        notes.remove(drop.id());
+      }
+      case StoreChange.NoteBackups note ->
+          note.ids().stream()
+              .filter(records::containsKey)
+              .forEach(id -> notes.put(id, note(id).after(note.event(), 1)));
     }
   }
 
-  @Override
-  public List<ClusterId> clusters() {
-    return List.of(new ClusterId(new UUID(0, 0)), CLUSTER);
+  private void requireLock(SessionId session) {
+    if (!holder.equals(session)) {
+      throw new FsException(Errno.ENOLCK, "lost the lock");
+    }
+  }
+
+  BackupNote note(BackupId id) {
+    return notes.getOrDefault(id, BackupNote.empty(id));
   }
 
   @Override
-  public void list(String start, ObjIntConsumer<String> visitor) {
-    before.accept("list " + start);
+  public List<BackupNote> notes() {
+    return records.keySet().stream().map(this::note).toList();
+  }
+
+  @Override
+  public Set<String> directories() {
+    return new TreeSet<>(List.of(new UUID(0, 0) + "/", CLUSTER + "/", "other/"));
+  }
+
+  @Override
+  public ObjectRequest.Page list(ObjectRequest.ListObjects request) {
+    before.accept("list " + request.start());
+    Map<String, Long> sizes = new TreeMap<>();
     objects.forEach(
         (name, bytes) -> {
-          if (name.startsWith(start) && isListed.test(name)) {
-            visitor.accept(name, bytes.length());
+          if (name.startsWith(request.start()) && isListed.test(name)) {
+            sizes.put(name, (long) ObjectLayout.sealedBytes(bytes.length()));
           }
         });
+    return new ObjectRequest.Page(sizes, "");
+  }
+
+  /** Of the names with that part. */
+  long bytes(String part) {
+    return objects.entrySet().stream()
+        .filter(each -> each.getKey().contains(part))
+        .mapToLong(each -> each.getValue().length())
+        .sum();
   }
 
   @Override
   public void write(String name, ByteBuffer content) {
     before.accept("write " + name);
-    assertThat(objects.put(name, ByteString.copyOf(content))).isNull();
+    ByteString bytes = ByteString.copyOf(content);
+    assertThat(objects.put(name, bytes)).isIn(null, bytes);
   }
 
   @Override
@@ -98,6 +139,12 @@ final class MemoryStore implements BackupStore {
       return new Content(ObjectRequest.Finding.MISSING, ByteString.EMPTY);
     }
     int end = objectBytes == 0 ? bytes.length() : to;
+    // A store sends whole frames.
+    bytesRead.add(
+        Math.min(
+                bytes.length(),
+                Math.ceilDiv(end, ObjectLayout.FRAME_BYTES) * ObjectLayout.FRAME_BYTES)
+            - from / ObjectLayout.FRAME_BYTES * ObjectLayout.FRAME_BYTES);
     int altered = damage.getOrDefault(name, -1);
     return (objectBytes != 0 && objectBytes != bytes.length()) || (from <= altered && altered < end)
         ? new Content(ObjectRequest.Finding.DAMAGED, ByteString.EMPTY)

@@ -3,6 +3,7 @@ package io.distfs.rules.apply;
 import io.distfs.rules.query.AccessReader;
 import io.distfs.rules.row.AuditSubject;
 import io.distfs.rules.row.AuditSubject.Kind;
+import io.distfs.rules.row.BackupTable;
 import io.distfs.rules.row.ScopeField;
 import io.distfs.rules.row.StoreTable;
 import io.distfs.shared.fs.ByteString;
@@ -19,6 +20,7 @@ import io.distfs.shared.message.StorageChange;
 import io.distfs.shared.message.StoreChange;
 import io.distfs.shared.message.TrashChange;
 import io.distfs.shared.setting.SettingsOwner;
+import io.distfs.shared.store.BackupNote;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -229,6 +231,13 @@ final class AuditSubjects {
       case StoreChange.Remove(var store) -> AuditSubject.named(Kind.STORE_REMOVE, store.name());
       case StoreChange.Adopt(var store) -> AuditSubject.named(Kind.STORE_ADOPT, store.name());
       case StoreChange.KeyShown _ -> AuditSubject.of(Kind.STORE_KEY_SHOW);
+      case StoreChange.ScheduleBackups schedule -> ofSettings(schedule.change());
+      // As with snapshots, the deletions of a schedule would push everything else out.
+      case StoreChange.DropBackup drop
+          when new BackupTable(transition.transaction())
+              .note(drop.id())
+              .has(BackupNote.Fact.EXPIRED) ->
+          null;
       case StoreChange.DropBackup drop ->
           AuditSubject.named(
               Kind.BACKUP_DELETE, drop.store().name(), drop.id().seconds(), drop.id().salt());
@@ -237,6 +246,8 @@ final class AuditSubjects {
           StoreChange.Scrubbed _,
           StoreChange.Dequeue _,
           StoreChange.Mark _,
+          StoreChange.Relink _,
+          StoreChange.NoteBackups _,
           StoreChange.LockBackups _,
           StoreChange.RecordBackup _ ->
           null;

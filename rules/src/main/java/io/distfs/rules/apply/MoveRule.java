@@ -94,6 +94,23 @@ final class MoveRule {
           transition, target, false); // new replicas of a live block are strays, and left to repair
       return;
     }
+    swap(transition, old, target);
+  }
+
+  /** Completes a move that newer metadata had made, and that a recovery has undone. */
+  static void relink(Transition transition, StoreChange.Relink relink) {
+    StoreRule.requireScale(transition);
+    Location.Stored found = relink.found();
+    StoreRecord _ = StoreRule.existing(transition, found.store());
+    BlockRecord old = transition.records().block(found.object().block());
+    if (old != null
+        && old.version() == relink.version()
+        && new StoreTable(transition.transaction()).canRelink(found.store(), found.object())) {
+      swap(transition, old, old.info().at(found, List.of()));
+    }
+  }
+
+  private static void swap(Transition transition, BlockRecord old, BlockInfo target) {
     // Replicas get no grace period, in which the block could come back to their servers. Those
     // serve it anyway.
     Blocks.queueReplicas(transition, old.info(), false);
@@ -130,7 +147,9 @@ final class MoveRule {
           ServerStates.read(transition.transaction()).inService(transition.cluster());
       Refusal.when(!new ShardPlacement(transition.cluster(), code).fits(inService), Errno.ENODEV);
     } else if (wanted instanceof StorageClass.InStore store) {
-      StoreRecord _ = StoreRule.existing(transition, store);
+      Refusal.when(
+          StoreRule.existing(transition, store).store().access().options().isReadOnly(),
+          Errno.ENODEV);
     }
   }
 }

@@ -35,7 +35,7 @@ final class Rules {
       case Mutation.MakeUnnamed wish -> MakeNodeRule.makeUnnamed(transition, wish);
       case Mutation.Link wish -> MakeNodeRule.link(transition, wish);
       case Mutation.SetAttributes wish -> AttributeRule.set(transition, wish);
-      case Mutation.ChangeSettings wish -> SettingsRule.change(transition, wish);
+      case Mutation.ChangeSettings wish -> SettingsRule.changeForSession(transition, wish);
       case Mutation.SetFlags wish -> FlagRule.set(transition, wish);
       case Mutation.DropPrivileges wish -> Privileges.drop(transition, wish);
       case Mutation.NoteReads wish -> ReadRule.note(transition, wish);

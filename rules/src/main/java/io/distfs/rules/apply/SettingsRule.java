@@ -26,6 +26,11 @@ final class SettingsRule {
 
   private SettingsRule() {}
 
+  static Result changeForSession(Transition transition, Mutation.ChangeSettings change) {
+    Refusal.when(change.values().keySet().stream().anyMatch(Setting::isOfBackups), Errno.EPERM);
+    return change(transition, change);
+  }
+
   static Result change(Transition transition, Mutation.ChangeSettings change) {
     SettingsOwner owner = change.owner();
     if (owner.kind() == SettingsOwner.Kind.DIRECTORY) {
@@ -98,6 +103,9 @@ final class SettingsRule {
     MetaTransaction transaction = transition.transaction();
     SettingsOwner owner = SettingsOwner.of(inode.id);
     if (inode.isDirectory() && transaction.get(Table.SETTINGS, StoredSettings.key(owner)) != null) {
+      if (new StoredSettings(transaction).own(owner).containsKey(Setting.BACKUP)) {
+        BackupRule.abandon(transition, inode.id);
+      }
       store(transition, owner, Map.of());
       GraceRow.NONE.store(transaction, owner, GraceRow.read(transaction, owner));
       transition.quotas().removed(inode.id);

@@ -3,6 +3,7 @@ package io.distfs.rules.apply;
 import io.distfs.rules.row.BlockRecord;
 import io.distfs.rules.row.BlockRow;
 import io.distfs.rules.row.Keys;
+import io.distfs.rules.row.Level;
 import io.distfs.rules.row.LocationField;
 import io.distfs.rules.row.MetaTransaction;
 import io.distfs.rules.row.Refusal;
@@ -52,8 +53,15 @@ final class StoreRule {
       case StoreChange.Mark(Location.Stored found) -> mark(transition, found);
       case StoreChange.KeyShown _ -> BackupRule.keyShown(transition);
       case StoreChange.OfBackups ofBackups -> BackupRule.change(transition, ofBackups);
+      case StoreChange.ScheduleBackups schedule ->
+          BackupRule.schedule(transition, schedule.change());
+      case StoreChange.Relink relink -> MoveRule.relink(transition, relink);
     }
     return new Result.None();
+  }
+
+  static void requireScale(Transition transition) {
+    Refusal.when(transition.level() < Level.SCALE, Errno.EOPNOTSUPP);
   }
 
   /** ENODEV if there is none. */
@@ -82,6 +90,9 @@ final class StoreRule {
   private static void put(Transition transition, StoreChange.Put put) {
     StoreTable table = new StoreTable(transition.transaction());
     Store store = put.store();
+    if (store.access().isExtended()) {
+      requireScale(transition);
+    }
     StoreRecord old = table.find(store.id());
     if (old == null) {
       Refusal.when(table.all().size() >= Store.COUNT_MAX, Errno.ENOSPC);

@@ -133,7 +133,7 @@ final class TrashLayout {
   private Inode makeTree(Inode holder, Removed removed) {
     Inode original = removed.directory;
     // A schedule would take snapshots within the trash, which keep it from being purged.
-    Inode tree = copy(original, setting -> setting != Setting.SNAPSHOTS);
+    Inode tree = copy(original, setting -> setting != Setting.SNAPSHOTS && !setting.isOfBackups());
     tree.flags = original.flags;
     tree.atime = original.atime;
     tree.mtime = original.mtime;

@@ -4,21 +4,29 @@ import io.distfs.shared.fs.StorageClass;
 import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
+import io.distfs.shared.setting.Setting;
 import io.distfs.shared.store.BackupId;
+import io.distfs.shared.store.BackupNote;
 import io.distfs.shared.store.BackupRecord;
 import io.distfs.shared.store.BackupState;
 import io.distfs.shared.store.Store;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** The locks and records of backups, in {@link Table#STORE}. Thread-safe if its reader is. */
+/**
+ * The locks, records and notes of backups, in {@link Table#STORE}. Thread-safe if its reader is.
+ */
 public final class BackupTable {
   public static final byte[] KEY_SHOWN_ROW = Keys.tagged(5, 0);
   private static final int LOCK_TAG = 6;
   private static final int RECORD_TAG = 7;
+  private static final int NOTE_TAG = 8;
   private static final int RECORD_BYTES = 49;
+  private static final int NOTE_BYTES = 17;
 
   private final MetaReader reader;
   private final Records records;
@@ -96,6 +104,49 @@ public final class BackupTable {
       }
     }
     return all;
+  }
+
+  /** An empty one if nothing was noted. */
+  public BackupNote note(BackupId id) {
+    byte[] value = reader.get(Table.STORE, noteRow(id));
+    if (value == null) {
+      return BackupNote.empty(id);
+    }
+    ValueReader in = new ValueReader("backup note", StoreTable.VERSION, value);
+    var note = new BackupNote(id, BackupNote.factsOf(in.u8()), in.i64(), in.i64());
+    in.end();
+    return note;
+  }
+
+  /** One for each record of this cluster. */
+  public List<BackupNote> notes() {
+    return state().records().stream().map(record -> note(record.id())).toList();
+  }
+
+  /** The store that each scheduled directory is backed up to. */
+  public Map<InodeId, StorageClass.InStore> schedules() {
+    Map<InodeId, StorageClass.InStore> all = new LinkedHashMap<>();
+    new StoredSettings(reader)
+        .forEach(
+            (owner, values) -> {
+              Long store = values.get(Setting.BACKUP);
+              if (store != null) {
+                all.put(new InodeId(owner.id()), StorageClass.store(store));
+              }
+            });
+    return all;
+  }
+
+  public static byte[] encode(BackupNote note) {
+    return new ValueWriter(StoreTable.VERSION, NOTE_BYTES)
+        .u8(note.bits())
+        .i64(note.checkedSeconds())
+        .i64(note.abandonedSeconds())
+        .toBytes();
+  }
+
+  public static byte[] noteRow(BackupId id) {
+    return Keys.tagged(NOTE_TAG, id.seconds(), Integer.toUnsignedLong(id.salt()));
   }
 
   public static byte[] lockRow(StorageClass.InStore store) {

@@ -5,6 +5,7 @@ import io.distfs.shared.fs.StorageClass;
 import io.distfs.shared.store.Store;
 import io.distfs.shared.store.StoreAccess;
 import io.distfs.shared.store.StoreCredentials;
+import io.distfs.shared.store.StoreOptions;
 import java.nio.charset.StandardCharsets;
 import java.util.stream.Stream;
 
@@ -36,7 +37,17 @@ public record StoreRecord(Store store, int adopted, long scrubbedSeconds) {
             store.prefix())
         .map(ByteString::of)
         .forEach(out::bytes);
-    return out.i32(adopted).i64(scrubbedSeconds).toBytes();
+    out.i32(adopted).i64(scrubbedSeconds);
+    if (access.isExtended()) {
+      StoreOptions options = access.options();
+      out.bytes(ByteString.of(access.credentials().sessionToken()))
+          .u8(options.isReadOnly() ? 1 : 0)
+          .bytes(ByteString.of(options.proxy()))
+          .i64(options.uploadBytesPerSecond())
+          .i64(options.downloadBytesPerSecond())
+          .bytes(ByteString.of(options.storageClass()));
+    }
+    return out.toBytes();
   }
 
   static StoreRecord decode(byte[] value) {
@@ -53,9 +64,24 @@ public record StoreRecord(Store store, int adopted, long scrubbedSeconds) {
             virtualHost,
             text(in),
             new StoreCredentials(text(in), text(in)));
-    var record = new StoreRecord(new Store(id, access, text(in)), in.i32(), in.i64());
+    String prefix = text(in);
+    int adopted = in.i32();
+    long stamp = in.i64();
+    var store = new Store(id, in.hasMore() ? extended(access, in) : access, prefix);
     in.end();
-    return record;
+    return new StoreRecord(store, adopted, stamp);
+  }
+
+  private static StoreAccess extended(StoreAccess base, ValueReader in) {
+    return new StoreAccess(
+        base.endpoint(),
+        base.region(),
+        base.bucket(),
+        base.virtualHost(),
+        base.caPem(),
+        new StoreCredentials(
+            base.credentials().accessKey(), base.credentials().secretKey(), text(in)),
+        new StoreOptions(in.u8() != 0, text(in), in.i64(), in.i64(), text(in)));
   }
 
   private static String text(ValueReader in) {

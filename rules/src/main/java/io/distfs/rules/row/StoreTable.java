@@ -110,6 +110,18 @@ public final class StoreTable {
         && !mayBeLastCopy(object);
   }
 
+  /** Whether an adopted cluster has moved a block to this object after the metadata was saved. */
+  public boolean canRelink(StorageClass.InStore store, ObjectId object) {
+    BlockInfo row = records.blockInfo(object.block());
+    return row != null
+        && !(row.location() instanceof Location.Shard)
+        && owns(store, object.cluster())
+        && isClosed(object.ticket())
+        && !isReferenced(object)
+        && !isQueued(store, object)
+        && mayBeLastCopy(object);
+  }
+
   /** Whether an object has this cluster's UUID, and no row knows it. Newer metadata may. */
   public boolean isUnknown(StorageClass.InStore store, ObjectId object) {
     return records.clusterMap().cluster().equals(object.cluster())

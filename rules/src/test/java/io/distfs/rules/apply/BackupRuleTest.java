@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.rules.row.BackupTable;
 import io.distfs.rules.row.Level;
+import io.distfs.rules.row.StoreTable;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.StorageClass;
@@ -12,12 +13,18 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.StoreChange;
+import io.distfs.shared.setting.Setting;
+import io.distfs.shared.setting.SettingsOwner;
 import io.distfs.shared.store.BackupId;
+import io.distfs.shared.store.BackupNote;
 import io.distfs.shared.store.BackupRecord;
 import io.distfs.shared.store.ClusterKey;
 import io.distfs.shared.store.Store;
 import io.distfs.shared.store.StoreAccess;
 import io.distfs.shared.store.StoreCredentials;
+import io.distfs.shared.store.StoreOptions;
+import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -117,5 +124,71 @@ class BackupRuleTest {
         scenario.store(), new ClusterId(new UUID(8, 8)), Clusters.ofThree().servers().getFirst());
     assertThat(table.state().records()).isEmpty();
     assertThat(table.state().wasKeyShown()).isTrue();
+  }
+
+  private static Mutation.ChangeSettings scheduleOf(InodeId directory, long store) {
+    return new Mutation.ChangeSettings(SettingsOwner.of(directory), Map.of(Setting.BACKUP, store));
+  }
+
+  @Test
+  void onlyTheLeaderChangesAScheduleAndOnlyAtItsLevel() {
+    Mutation.ChangeSettings change = scheduleOf(InodeId.ROOT, VAULT.number());
+    assertThat(send(new StoreChange.ScheduleBackups(change))).isEqualTo(Errno.EOPNOTSUPP);
+    scenario.system(new Mutation.RaiseLevel(Level.SCALE));
+
+    assertThat(
+            send(
+                new StoreChange.ScheduleBackups(
+                    scheduleOf(InodeId.ROOT, new StorageClass.InStore("none").number()))))
+        .isEqualTo(Errno.ENODEV);
+    assertThat(send(new StoreChange.ScheduleBackups(change))).isEqualTo(Errno.OK);
+    scenario.refused(Errno.EPERM, scheduleOf(InodeId.ROOT, Setting.OFF));
+    scenario.system(new Mutation.ExpireSession(first));
+    assertThat(send(new StoreChange.Remove(VAULT))).isEqualTo(Errno.EBUSY);
+    assertThat(table.schedules()).containsExactly(Map.entry(InodeId.ROOT, VAULT));
+  }
+
+  @Test
+  void aNoteLivesAsLongAsItsRecord() {
+    var damage = new StoreChange.NoteBackups(BackupNote.Event.FOUND_DAMAGED, List.of(ID));
+    record(1);
+    assertThat(send(damage)).isEqualTo(Errno.EOPNOTSUPP);
+    scenario.system(new Mutation.RaiseLevel(Level.SCALE));
+    send(damage);
+    assertThat(table.note(ID).facts()).containsExactly(BackupNote.Fact.DAMAGED);
+
+    send(new StoreChange.DropBackup(VAULT, ID, first));
+    send(damage);
+    assertThat(table.note(ID)).isEqualTo(BackupNote.empty(ID));
+  }
+
+  @Test
+  void aReadOnlyStoreKeepsItsOptionsAndTakesNeitherClassNorSchedule() {
+    var id = new StorageClass.InStore("drill");
+    var store =
+        new Store(
+            id,
+            new StoreAccess(
+                "http://h",
+                "r",
+                "c",
+                false,
+                "",
+                new StoreCredentials("a", "s", "t"),
+                new StoreOptions(true, "http://p:1", 2, 3, "X")),
+            "p");
+    var put =
+        new StoreChange.Put(store, new ClusterKey(ByteString.wrap(new byte[ClusterKey.BYTES])));
+    assertThat(send(put)).isEqualTo(Errno.EOPNOTSUPP);
+    scenario.system(new Mutation.RaiseLevel(Level.SCALE));
+    send(put);
+
+    assertThat(new StoreTable(scenario.store()).require(id).store()).isEqualTo(store);
+    assertThat(send(new StoreChange.ScheduleBackups(scheduleOf(InodeId.ROOT, id.number()))))
+        .isEqualTo(Errno.ENODEV);
+    scenario.refused(
+        Errno.ENODEV,
+        new Mutation.ChangeSettings(
+            SettingsOwner.of(InodeId.ROOT), Map.of(Setting.CLASS, id.number())));
   }
 }

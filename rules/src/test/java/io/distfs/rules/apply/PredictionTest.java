@@ -130,6 +130,7 @@ final class PredictionTest {
   private static void enableEverySetting(Scenario scenario) {
     Map<Setting, Long> all = new EnumMap<>(Setting.class);
     Stream.of(Setting.values())
+        .filter(setting -> !setting.isOfBackups())
         .forEach(setting -> all.put(setting, setting.accepts(1) ? 1L : Setting.OFF));
     Map<Setting, Long> limits = Map.of(Setting.QUOTA, 1L, Setting.QUOTA_FILES, 1L);
     for (Mutation step :

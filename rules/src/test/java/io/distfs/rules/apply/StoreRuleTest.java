@@ -12,6 +12,7 @@ import io.distfs.shared.fs.Location;
 import io.distfs.shared.fs.ObjectId;
 import io.distfs.shared.fs.StorageClass;
 import io.distfs.shared.fs.Timestamp;
+import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Command;
@@ -25,6 +26,7 @@ import io.distfs.shared.store.ClusterKey;
 import io.distfs.shared.store.Store;
 import io.distfs.shared.store.StoreAccess;
 import io.distfs.shared.store.StoreCredentials;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -136,5 +138,35 @@ class StoreRuleTest {
         .as("newer than the recovered row")
         .isFalse();
     assertThat(table.isLeaked(COLD, object(ticket))).isFalse();
+  }
+
+  @Test
+  void onlyAnAdoptedObjectIsLinkedToABlockThatTheRecoveryHasUnmoved() {
+    scenario.system(new Mutation.RaiseLevel(Level.SCALE));
+    send(new StorageChange.GrantMoves()); // closes the ticket
+    Renewal.renew(
+        scenario.store(), new ClusterId(new UUID(8, 8)), Clusters.ofThree().servers().getFirst());
+    StateFacts facts = new StateFacts(scenario.store());
+    var relink =
+        new StoreChange.Relink(
+            new Location.Stored(COLD, object(ticket), false),
+            facts.rowsAfter(new BlockId(0), 1).getFirst().version());
+    List<Boolean> linked = new ArrayList<>();
+
+    for (StoreChange change :
+        List.of(
+            relink,
+            new StoreChange.Adopt(COLD),
+            new StoreChange.Relink(relink.found(), 99),
+            relink)) {
+      new Namespace(scenario.store())
+          .apply(
+              facts.appliedIndex() + 1,
+              scenario.now(),
+              List.of(Command.system(new Mutation.Storage(change))));
+      linked.add(table.isReferenced(object(ticket)));
+    }
+
+    assertThat(linked).containsExactly(false, false, false, true);
   }
 }

@@ -77,7 +77,7 @@ final class ServerServices {
     repairs = new RepairServices(core, parts.blocks(), blockServices, commands);
 
     rebuilds = new RebuildServices(core, parts.store(), commands);
-    upkeep = new UpkeepServices(core, parts.blocks(), metadata, blockServices, rebuilds.scrub());
+    upkeep = new UpkeepServices(core, parts, metadata, blockServices, rebuilds.scrub());
     exchange =
         new ServerExchange(
             core.state(),

@@ -4,6 +4,8 @@ import io.distfs.rules.row.Level;
 import io.distfs.rules.row.StorageTable;
 import io.distfs.rules.row.StoreTable;
 import io.distfs.server.leader.LeaderContext;
+import io.distfs.server.offload.BackupAgent;
+import io.distfs.server.offload.BackupCommands;
 import io.distfs.server.offload.BackupObjects;
 import io.distfs.server.offload.BackupRecords;
 import io.distfs.server.offload.StoreCommands;
@@ -27,6 +29,7 @@ import io.distfs.shared.store.ClusterKey;
 import io.distfs.shared.store.Store;
 import io.distfs.shared.store.StoreRequest;
 import io.distfs.shared.transport.AdminRpcs;
+import io.distfs.shared.transport.Identity;
 import io.distfs.shared.transport.MessageKind;
 import java.time.Duration;
 import java.util.List;
@@ -50,6 +53,7 @@ final class StoreServices implements UploadGate {
   private final StoreMonitor monitor;
   private final StoreKeeper keeper;
   private final StoreCommands commands;
+  private final Optional<BackupAgent> backups;
   private final ExecutorService probes =
       Scheduler.current().newCachedPool("distfs-store-probe-", 2 * Store.COUNT_MAX, IDLE_MAX);
   private final ExecutorService jobs =
@@ -57,14 +61,27 @@ final class StoreServices implements UploadGate {
   private final ExecutorService transfers =
       Scheduler.current().newCachedPool("distfs-backup-", TRANSFERS_MAX, IDLE_MAX);
 
-  StoreServices(ServerCore core, LeaderContext cluster, BlockServices blocks) {
+  StoreServices(
+      ServerCore core, LeaderContext cluster, BlockServices blocks, ServerNetwork network) {
     this.core = core;
     StoreFences fences = new StoreFences(cluster, core.raft(), blocks.buckets());
     core.state().onApplied((applied, _) -> fences.noteApplied(applied));
     context = new StoreContext(cluster, blocks.buckets(), fences);
     monitor = new StoreMonitor(context, probes);
     keeper = new StoreKeeper(context, monitor, blocks.suspects(), () -> core.live().scrubPeriod());
-    commands = new StoreCommands(context, monitor, jobs, this::newKey);
+    backups =
+        BackupAgent.load(
+            new BackupAgent.Host(
+                context,
+                monitor,
+                () -> network.client(Identity.tool()),
+                core.settings().here(),
+                () -> core.live().scrubPeriod(),
+                core.metrics()));
+    backups.ifPresent(agent -> core.maintenance().addActivities(agent::activities));
+    commands =
+        new StoreCommands(
+            context, monitor, new BackupCommands(context, backups), jobs, this::newKey);
     core.maintenance().addActivities(monitor::activities);
     core.maintenance()
         .setStorage(() -> cluster.read(state -> new StorageTable(state).usage(monitor.statuses())));
@@ -73,6 +90,10 @@ final class StoreServices implements UploadGate {
   void register(Routes routes) {
     routes.serve(AdminRpcs.STORE_ADMIN, core.pools().maintenance(), this::pollCommand);
     routes.serve(AdminRpcs.BACKUP_STATE, core.pools().maintenance(), this::serveBackupState);
+    routes.serve(
+        AdminRpcs.BACKUP_NOTES,
+        core.pools().maintenance(),
+        _ -> new BackupRecords(context).notes());
     routes.serveUpload(MessageKind.BACKUP_OBJECT, transfers, new BackupObjects(context)::serve);
   }
 
@@ -82,7 +103,8 @@ final class StoreServices implements UploadGate {
   }
 
   private Optional<BackupState> serveBackupState(Optional<StoreChange.OfBackups> change) {
-    core.requireLevel(Level.RESILIENCE);
+    core.requireLevel(
+        change.orElse(null) instanceof StoreChange.NoteBackups ? Level.SCALE : Level.RESILIENCE);
     return new BackupRecords(context).serve(change);
   }
 
@@ -103,6 +125,16 @@ final class StoreServices implements UploadGate {
             .dormantWhenIdle()
             .fromLevel(Level.RESILIENCE),
         monitor);
+    backups.ifPresent(
+        agent ->
+            closing
+                .add("backups", core.tasks().lane("distfs-backups"))
+                .start(
+                    TaskSpec.onLeader("backups", MONITOR_PERIOD)
+                        .dormantWhenIdle()
+                        .fromLevel(Level.SCALE)
+                        .withOwnStatus(),
+                    agent));
     TaskLane lane = closing.add("stores", core.tasks().lane("distfs-stores"));
     lane.start(TaskSpec.onLeader("stores", KEEP_PERIOD).fromLevel(Level.RESILIENCE), keeper);
     lane.repeat(

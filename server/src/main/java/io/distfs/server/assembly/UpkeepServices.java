@@ -73,17 +73,17 @@ final class UpkeepServices {
 
   UpkeepServices(
       ServerCore core,
-      DiskArray blocks,
+      ServerServices.Parts parts,
       MetadataServices metadata,
       BlockServices services,
       MetadataScrub metadataScrub) {
     this.core = core;
-    this.blocks = blocks;
+    this.blocks = parts.blocks();
     MetadataState state = core.state();
     LeaderContext context =
         new LeaderContext(core.raft(), state, core.board(), metadata.commands(), core.tasks());
     compactor = new Compactor(context, this::orderBuild);
-    stores = new StoreServices(core, context, services);
+    stores = new StoreServices(core, context, services, parts.network());
     tiers = new TierServices(core, context, compactor.packer(), services, blocks, stores);
     compactor.skipClasses(stores::isDown);
     deduplicator =

@@ -76,6 +76,9 @@ final class MutationGuard {
       case Mutation.RemoveDirectory remove when remove.run() != 0 -> FeatureLevel.RESILIENCE;
       case Mutation.TakeSnapshot take when !take.unflushed().isEmpty() -> FeatureLevel.SCALE;
       case Mutation.ChangeSettings change
+          when change.values().keySet().stream().anyMatch(Setting::isOfBackups) ->
+          FeatureLevel.SCALE;
+      case Mutation.ChangeSettings change
           when change.values().keySet().stream().anyMatch(Setting::isSoft) ->
           FeatureLevel.RESILIENCE;
       case Mutation.Together all ->

@@ -27,6 +27,7 @@ final class Attempt {
   private final int earlierStalls;
   private final long startNanos = scheduler.nanos();
   private final AtomicLong movedBytes = new AtomicLong();
+  private final AtomicLong pausedNanos = new AtomicLong();
   private volatile long progressNanos = startNanos;
   private volatile Duration stallMax;
 
@@ -61,6 +62,13 @@ final class Attempt {
     progressNanos = scheduler.nanos();
   }
 
+  /** Waits for a bandwidth limit, which is neither a stall nor slowness. */
+  void pause(Duration time) throws InterruptedException {
+    pausedNanos.addAndGet(time.toNanos());
+    progressNanos = scheduler.nanos() + time.toNanos();
+    scheduler.sleep(time);
+  }
+
   /**
    * Runs the request until it ends, stalls, or reaches the deadline, which each byte postpones. Its
    * failure is thrown as {@link Futures#unchecked} returns it.
@@ -92,6 +100,7 @@ final class Attempt {
     // An upload shows no progress while the socket's buffer drains, which is slow on a slow link.
     long drainNanos = Math.min(earnedNanos, (progress - startNanos) / 2);
     return Math.min(
-        deadlineNanos - now + earnedNanos, progress - now + stallMax.toNanos() + drainNanos);
+        deadlineNanos - now + earnedNanos + pausedNanos.get(),
+        progress - now + stallMax.toNanos() + drainNanos);
   }
 }

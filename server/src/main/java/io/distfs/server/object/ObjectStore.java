@@ -32,6 +32,11 @@ public interface ObjectStore extends AutoCloseable {
   /** Succeeds also if the key is absent. */
   void delete(String key);
 
+  /** Whether the last put made a version, which a delete would not free. */
+  default boolean keepsVersions() {
+    return false;
+  }
+
   @Override
   void close();
 

@@ -16,6 +16,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManagerFactory;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
@@ -52,7 +53,10 @@ final class S3Clients {
         .region(Region.of(access.region()))
         .credentialsProvider(
             StaticCredentialsProvider.create(
-                AwsBasicCredentials.create(keys.accessKey(), keys.secretKey())))
+                keys.isTemporary()
+                    ? AwsSessionCredentials.create(
+                        keys.accessKey(), keys.secretKey(), keys.sessionToken())
+                    : AwsBasicCredentials.create(keys.accessKey(), keys.secretKey())))
         .authSchemeProvider(S3AuthSchemeProvider.defaultProvider())
         .defaultsMode(DefaultsMode.STANDARD)
         .dualstackEnabled(false)
@@ -82,14 +86,23 @@ final class S3Clients {
         .build();
   }
 
-  /** Connects directly, whatever the environment says. {@link Attempt} enforces the timeouts. */
+  /**
+   * Uses only the store's proxy, whatever the environment says. {@link Attempt} enforces the
+   * timeouts.
+   */
   private static SdkHttpClient http(StoreAccess access) {
     SSLSocketFactory sockets = access.caPem().isEmpty() ? null : trusting(access.certificates());
+    Proxy proxy =
+        access
+            .options()
+            .proxyAddress()
+            .map(address -> new Proxy(Proxy.Type.HTTP, address))
+            .orElse(Proxy.NO_PROXY);
     return new WatchedHttpClient(
         UrlConnectionHttpClient.create(
             uri -> {
               try {
-                var connection = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
+                var connection = (HttpURLConnection) uri.toURL().openConnection(proxy);
                 if (sockets != null && connection instanceof HttpsURLConnection secure) {
                   secure.setSSLSocketFactory(sockets);
                 }
@@ -97,7 +110,8 @@ final class S3Clients {
               } catch (IOException e) {
                 throw new UncheckedIOException(e);
               }
-            }));
+            }),
+        access.options());
   }
 
   private static SSLSocketFactory trusting(List<Certificate> authorities) {

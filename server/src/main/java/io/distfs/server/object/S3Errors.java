@@ -47,8 +47,13 @@ final class S3Errors {
       case InterruptedException _ -> error(Errno.EINTR, action, "interrupted");
       case TimeoutException _ ->
           error(Errno.EHOSTDOWN, action, "timed out; check the store and the network");
-      default -> error(Errno.EHOSTDOWN, action, transportProblem(failure));
+      default -> error(Errno.EHOSTDOWN, action, transportProblem(failure) + proxyHint());
     };
+  }
+
+  private String proxyHint() {
+    String proxy = access.options().proxy();
+    return proxy.isEmpty() ? "" : ", and the proxy " + proxy;
   }
 
   FsException error(Errno errno, String action, String problem) {
@@ -109,6 +114,9 @@ final class S3Errors {
       case "NoSuchBucket" -> "the bucket does not exist; create it, or correct its name";
       case "InvalidAccessKeyId", "SignatureDoesNotMatch" ->
           "the credentials are rejected; check both keys";
+      case "ExpiredToken", "InvalidToken", "TokenRefreshRequired" ->
+          "the temporary credentials have expired or are invalid; give new ones with 'distfs stores update'";
+      case "InvalidStorageClass" -> "the store has no such storage class; correct --storage-class";
       case "RequestTimeTooSkewed" -> "the clocks of server and store differ; synchronize them";
       case "AuthorizationHeaderMalformed",
           "PermanentRedirect",

@@ -26,6 +26,7 @@ import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.ObjectStorageClass;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
+import software.amazon.awssdk.services.s3.model.PutObjectResponse;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
@@ -45,7 +46,11 @@ public final class S3ObjectStore implements ObjectStore {
   private static final Pattern CONTENT_RANGE =
       Pattern.compile("bytes (\\d{1,18})-(\\d{1,18})/(\\d{1,18})");
 
+  /** Providers charge a smaller object in a cheaper class as one of this size. */
+  private static final int CLASSED_BYTES_MIN = 128 << 10;
+
   private final String bucket;
+  private final String storageClass;
   private final S3Client client;
   private final S3Errors errors;
   private final Retries retries;
@@ -56,6 +61,8 @@ public final class S3ObjectStore implements ObjectStore {
    */
   private volatile @Nullable String slowToken;
 
+  private volatile boolean keepsVersions;
+
   /**
    * Sends no request.
    *
@@ -64,6 +71,7 @@ public final class S3ObjectStore implements ObjectStore {
   public S3ObjectStore(StoreAccess access) {
     access.validate();
     bucket = access.bucket();
+    storageClass = access.options().storageClass();
     client = S3Clients.open(access);
     errors = new S3Errors(access);
     retries = new Retries(errors);
@@ -130,6 +138,11 @@ public final class S3ObjectStore implements ObjectStore {
   }
 
   @Override
+  public boolean keepsVersions() {
+    return keepsVersions;
+  }
+
+  @Override
   public void close() {
     client.close();
   }
@@ -141,12 +154,17 @@ public final class S3ObjectStore implements ObjectStore {
    */
   private String putOnce(String key, RequestBody body, String md5) throws IOException {
     var request = PutObjectRequest.builder().bucket(bucket).key(key).contentMD5(md5);
+    if (!storageClass.isEmpty() && body.optionalContentLength().orElse(0L) >= CLASSED_BYTES_MIN) {
+      request.storageClass(storageClass);
+    }
     boolean asksFirst = Attempt.current().earlierErrors() % 2 == 1;
     if (asksFirst) {
       request.overrideConfiguration(extra -> extra.putHeader("Expect", "100-continue"));
     }
     try {
-      String tag = client.putObject(request.build(), body).eTag();
+      PutObjectResponse response = client.putObject(request.build(), body);
+      keepsVersions = response.versionId() != null && !response.versionId().equals("null");
+      String tag = response.eTag();
       requireS3(tag != null);
       return Objects.requireNonNull(tag);
     } catch (S3Exception e) {

@@ -1,7 +1,10 @@
 package io.distfs.server.object;
 
+import io.distfs.shared.store.StoreOptions;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.time.Duration;
 import software.amazon.awssdk.http.AbortableInputStream;
 import software.amazon.awssdk.http.ExecutableHttpRequest;
 import software.amazon.awssdk.http.HttpExecuteRequest;
@@ -9,16 +12,21 @@ import software.amazon.awssdk.http.HttpExecuteResponse;
 import software.amazon.awssdk.http.SdkHttpClient;
 
 /**
- * An HTTP client that bounds bodies and reports their progress to the {@link Attempt}. Thread-safe.
+ * An HTTP client that bounds and paces bodies, and reports their progress to the {@link Attempt}.
+ * Thread-safe.
  */
 final class WatchedHttpClient implements SdkHttpClient {
   /** The SDK parses listings and errors in memory. No object or page of 1,000 keys is as large. */
   private static final int BODY_BYTES_MAX = 16 << 20;
 
   private final SdkHttpClient http;
+  private final Pacer uploads;
+  private final Pacer downloads;
 
-  WatchedHttpClient(SdkHttpClient http) {
+  WatchedHttpClient(SdkHttpClient http, StoreOptions options) {
     this.http = http;
+    uploads = new Pacer(options.uploadBytesPerSecond());
+    downloads = new Pacer(options.downloadBytesPerSecond());
   }
 
   @Override
@@ -26,7 +34,8 @@ final class WatchedHttpClient implements SdkHttpClient {
     var watched = HttpExecuteRequest.builder().request(request.httpRequest());
     request
         .contentStreamProvider()
-        .ifPresent(body -> watched.contentStreamProvider(() -> new Body(body.newStream())));
+        .ifPresent(
+            body -> watched.contentStreamProvider(() -> new Body(body.newStream(), uploads)));
     ExecutableHttpRequest prepared = http.prepareRequest(watched.build());
     Attempt.current().noteProgress(0);
     return new ExecutableHttpRequest() {
@@ -47,22 +56,26 @@ final class WatchedHttpClient implements SdkHttpClient {
     http.close();
   }
 
-  private static HttpExecuteResponse watch(HttpExecuteResponse response) {
+  private HttpExecuteResponse watch(HttpExecuteResponse response) {
     Attempt.current().noteProgress(0);
     var watched = HttpExecuteResponse.builder().response(response.httpResponse());
     response
         .responseBody()
-        .ifPresent(body -> watched.responseBody(AbortableInputStream.create(new Body(body), body)));
+        .ifPresent(
+            body ->
+                watched.responseBody(AbortableInputStream.create(new Body(body, downloads), body)));
     return watched.build();
   }
 
   private static final class Body extends InputStream {
     private final Attempt attempt = Attempt.current();
     private final InputStream source;
+    private final Pacer pacer;
     private long readBytes;
 
-    Body(InputStream source) {
+    Body(InputStream source, Pacer pacer) {
       this.source = source;
+      this.pacer = pacer;
     }
 
     @Override
@@ -73,13 +86,26 @@ final class WatchedHttpClient implements SdkHttpClient {
 
     @Override
     public int read(byte[] target, int offset, int length) throws IOException {
-      int count = source.read(target, offset, length);
+      int count = source.read(target, offset, pacer.piece(length));
       readBytes += Math.max(count, 0);
       if (readBytes > BODY_BYTES_MAX) {
         throw new IOException("a body exceeds " + BODY_BYTES_MAX + " bytes");
       }
       attempt.noteProgress(Math.max(count, 0));
+      pace(Math.max(count, 0));
       return count;
+    }
+
+    private void pace(int bytes) throws InterruptedIOException {
+      Duration wait = pacer.charge(bytes);
+      try {
+        if (wait.isPositive()) {
+          attempt.pause(wait);
+        }
+      } catch (InterruptedException _) {
+        Thread.currentThread().interrupt();
+        throw new InterruptedIOException("the attempt was abandoned");
+      }
     }
 
     @Override

@@ -9,17 +9,18 @@ import io.distfs.shared.fs.StorageClass;
 import io.distfs.shared.inspect.Printable;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.StoreChange;
+import io.distfs.shared.store.BackupNote;
 import io.distfs.shared.store.BackupRecord;
 import io.distfs.shared.store.BackupState;
 import io.distfs.shared.store.Store;
+import java.util.List;
 import java.util.Optional;
 
-/** Serves {@code BACKUP_STATE} on the leader. Thread-safe; blocks. */
+/** Serves {@code BACKUP_STATE} and {@code BACKUP_NOTES} on the leader. Thread-safe; blocks. */
 public record BackupRecords(StoreContext context) {
   /** Commits the change or, without one, returns the state. */
   public Optional<BackupState> serve(Optional<StoreChange.OfBackups> request) {
-    LeaderContext cluster = context.cluster();
-    boolean _ = cluster.await(cluster.raft().readBarrier().thenApply(_ -> true));
+    LeaderContext cluster = current();
     if (request.isEmpty()) {
       return Optional.of(cluster.read(state -> new BackupTable(state).state()));
     }
@@ -41,8 +42,19 @@ public record BackupRecords(StoreContext context) {
         });
   }
 
+  /** One for each record. */
+  public List<BackupNote> notes() {
+    return current().read(state -> new BackupTable(state).notes());
+  }
+
+  private LeaderContext current() {
+    LeaderContext cluster = context.cluster();
+    boolean _ = cluster.await(cluster.raft().readBarrier().thenApply(_ -> true));
+    return cluster;
+  }
+
   /** EBUSY names the holder; ENODEV. */
-  void requireUnlocked(StorageClass.InStore id) {
+  public void requireUnlocked(StorageClass.InStore id) {
     Store store = context.table(table -> table.require(id)).store();
     Optional<SessionIdentity> holder =
         context.cluster().read(state -> Optional.ofNullable(new BackupTable(state).holder(store)));

@@ -26,6 +26,10 @@ public final class Bucket implements AutoCloseable {
   private static final int FAILURES_MIN = 3;
 
   private static final long FAILURE_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** Objects that are tried as a witness, if none is known. */
+  private static final int CANDIDATES_MAX = 3;
+
   private static final String PING = "ping";
 
   private final Store store;
@@ -33,21 +37,37 @@ public final class Bucket implements AutoCloseable {
   private final Semaphore requests = new Semaphore(REQUESTS_MAX, true);
 
   /** The object that was read last. It tells the failure of another from an outage. */
-  private volatile String witness = PING;
+  private volatile @Nullable String witness;
 
-  Bucket(Store store, ObjectStore client) {
+  private volatile @Nullable Contact contact;
+
+  /** How the last request ended, and when. */
+  record Contact(boolean hasResponded, long nanos) {}
+
+  /** Over a client, which it takes over. */
+  public Bucket(Store store, ObjectStore client) {
     this.store = store;
     this.client = client;
   }
 
-  Store store() {
+  public Store store() {
     return store;
+  }
+
+  /** Null before the first request. */
+  @Nullable Contact contact() {
+    return contact;
+  }
+
+  /** See {@link ObjectStore#keepsVersions}. */
+  boolean keepsVersions() {
+    return client.keepsVersions();
   }
 
   /** Encrypts and writes an object. EIO unless it is then read back. */
   public void write(ClusterKey key, String name, ByteBuffer plain) {
     ByteBuffer sealed = new ObjectCipher(key, name, plain.remaining()).seal(plain);
-    run(() -> client.put(store.key(name), sealed));
+    change(() -> client.put(store.key(name), sealed));
     requireEqual(name, plain, read(key, name, plain.remaining(), 0, plain.remaining()));
   }
 
@@ -59,7 +79,7 @@ public final class Bucket implements AutoCloseable {
     var cipher = new ObjectCipher(key, name, plain.remaining());
     ByteBuffer sealed = cipher.seal(plain);
     requireEqual(name, plain, cipher.open(0, plain.remaining(), sealed));
-    run(() -> client.put(store.key(name), sealed));
+    change(() -> client.put(store.key(name), sealed));
   }
 
   private static void requireEqual(String name, ByteBuffer plain, ByteBuffer decrypted) {
@@ -71,7 +91,7 @@ public final class Bucket implements AutoCloseable {
 
   /** Writes an object whose content is no secret, and does not matter. */
   void writePlain(String name, ByteBuffer content) {
-    run(() -> client.put(store.key(name), content));
+    change(() -> client.put(store.key(name), content));
   }
 
   /** See {@link ObjectCipher#open}. One request; EIO also if the object is missing. */
@@ -122,8 +142,9 @@ public final class Bucket implements AutoCloseable {
         throw e;
       }
       for (int failures = 0; ; failures++) {
-        String other = witness;
-        ByteBuffer _ = readSealed(other.equals(name) ? PING : other, 0, 1); // throws an outage
+        if (!servesAnother(name)) {
+          throw e;
+        }
         if (failures == FAILURES_MIN) {
           throw new FsException(Errno.EIO, e.detail() + "; other objects are readable", e);
         }
@@ -132,6 +153,29 @@ public final class Bucket implements AutoCloseable {
           return read.get();
         }
       }
+    }
+  }
+
+  /** A missing key is no evidence: a store whose KMS key is disabled still reports those. */
+  private boolean servesAnother(String name) {
+    String known = witness;
+    if (known != null && !known.equals(name) && readSealed(known, 0, 1) != null) {
+      return true;
+    }
+    return list(name.substring(0, name.indexOf('/') + 1), null).entries().stream()
+        .filter(other -> other.bytes() > 0 && !other.key().equals(name))
+        .limit(CANDIDATES_MAX)
+        .anyMatch(other -> isReadable(other.key()));
+  }
+
+  private boolean isReadable(String name) {
+    try {
+      return readSealed(name, 0, 1) != null;
+    } catch (FsException e) {
+      if (!isInconclusive(e)) {
+        throw e;
+      }
+      return false;
     }
   }
 
@@ -170,7 +214,7 @@ public final class Bucket implements AutoCloseable {
 
   /** Succeeds also if there is no such object. */
   public void delete(String name) {
-    run(() -> client.delete(store.key(name)));
+    change(() -> client.delete(store.key(name)));
   }
 
   /**
@@ -192,7 +236,14 @@ public final class Bucket implements AutoCloseable {
     return key.substring(store.key("").length());
   }
 
-  private void run(Runnable request) {
+  private void change(Runnable request) {
+    if (store.access().options().isReadOnly()) {
+      throw new FsException(
+          Errno.EROFS,
+          "store "
+              + store.id().name()
+              + " was added with --read-only; to change it, remove it and add it again");
+    }
     boolean _ =
         call(
             () -> {
@@ -204,8 +255,11 @@ public final class Bucket implements AutoCloseable {
   private <T> T call(Supplier<T> request) {
     requests.acquireUninterruptibly(); // every request ends in bounded time
     try {
-      return request.get();
+      T response = request.get();
+      contact = new Contact(true, Scheduler.current().nanos());
+      return response;
     } catch (FsException e) {
+      contact = new Contact(!isInconclusive(e), Scheduler.current().nanos());
       throw new FsException(e.errno(), "store " + store.id().name() + ": " + e.detail(), e);
     } finally {
       requests.release();

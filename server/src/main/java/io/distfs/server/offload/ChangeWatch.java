@@ -66,7 +66,9 @@ final class ChangeWatch {
       case Mutation.Together together ->
           together.parts().stream().allMatch(part -> isHousekeeping(part.mutation()));
       case Mutation.Storage(StorageChange change) ->
-          change instanceof StorageChange.GrantMoves || change instanceof StoreChange.Scrubbed;
+          change instanceof StorageChange.GrantMoves
+              || change instanceof StoreChange.Scrubbed
+              || change instanceof StoreChange.NoteBackups;
       default -> false;
     };
   }

@@ -142,7 +142,8 @@ final class FenceWorker implements AutoCloseable {
     return changes.changeIndex() > recorded
         && fence.cause() == null
         && !fence.hasWrittenWithin(
-            changes.storageIndex() > recorded ? URGENT_PERIOD_NANOS : RECORD_PERIOD_NANOS);
+            changes.storageIndex() > recorded ? URGENT_PERIOD_NANOS : RECORD_PERIOD_NANOS)
+        && !fence.isReadOnly();
   }
 
   private boolean work() {

@@ -19,6 +19,7 @@ import io.distfs.shared.store.StoreRequest;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
@@ -28,7 +29,11 @@ import java.util.function.Supplier;
  * @param newKeys draws from a secure source
  */
 public record StoreCommands(
-    StoreContext context, StoreMonitor monitor, Executor threads, Supplier<ClusterKey> newKeys) {
+    StoreContext context,
+    StoreMonitor monitor,
+    BackupCommands backups,
+    Executor threads,
+    Supplier<ClusterKey> newKeys) {
   /** Two frames, so that the probe can read a range that begins within the object. */
   private static final int PROBE_BYTES = ObjectLayout.FRAME_BYTES + 1;
 
@@ -40,10 +45,14 @@ public record StoreCommands(
       case StoreRequest.Adopt(var store) -> job(() -> adopt(store));
       case StoreRequest.Resume(var store) -> job(() -> resume(store));
       case StoreRequest.Remove(var store) -> job(() -> remove(store));
+      case StoreRequest.Schedule schedule -> job(() -> backups.schedule(schedule));
       case StoreRequest.ShowKey _ -> job(this::key);
       case StoreRequest.Scrub wanted -> {
         StoreScrub scrub = new StoreScrub(context, existing(wanted.store()).id(), wanted.reads());
-        yield LeaderJob.start(threads, scrub::runNow, scrub::progress);
+        yield LeaderJob.start(
+            threads,
+            () -> backups.scrub(wanted.store(), wanted.reads(), scrub.runNow()),
+            scrub::progress);
       }
     };
   }
@@ -74,9 +83,12 @@ public record StoreCommands(
       throw new FsException(
           Errno.ENOSPC, "the cluster has " + Store.COUNT_MAX + " stores already; remove one");
     }
-    put(store);
-    return "Added store %s. Use it with 'distfs set DIR class=%s'."
-        .formatted(store.id().name(), store.id());
+    String warnings = put(store);
+    return (store.access().options().isReadOnly()
+                ? "Added store %1$s, read-only. See its backups with 'distfs backup list --store %1$s'."
+                : "Added store %1$s. Use it with 'distfs set DIR backup=%1$s' or 'distfs set DIR class=%2$s'.")
+            .formatted(store.id().name(), store.id())
+        + warnings;
   }
 
   private String update(StoreRequest.Update update) {
@@ -86,27 +98,42 @@ public record StoreCommands(
     if (hasMoved) {
       requireObjects(wanted, "copy them there first");
     }
-    put(wanted);
+    String warnings = put(wanted);
     if (hasMoved) {
       requireObjects(
           wanted, "they were written meanwhile, and the store is updated: copy them there now");
     }
-    return "Updated store " + update.store().name() + ".";
+    return "Updated store " + update.store().name() + "." + warnings;
   }
 
-  private void put(Store store) {
+  /** Returns warnings, a sentence each. */
+  private String put(Store store) {
     store.validate();
-    if (store.access().hasTenant() && context.cluster().state().level() < Level.SCALE) {
+    if ((store.access().hasTenant() || store.access().isExtended())
+        && context.cluster().state().level() < Level.SCALE) {
       throw new FsException(
           Errno.EINVAL,
-          "earlier versions reject a bucket of a tenant; upgrade all servers, then run 'distfs upgrade --now'");
+          "earlier versions reject a bucket of a tenant, temporary credentials, and the options for reading only, a proxy, limits and a storage class; upgrade all servers, then run 'distfs upgrade --now'");
     }
-    boolean isUnused;
+    boolean isUnused = false;
+    String warnings =
+        store.access().credentials().isTemporary()
+            ? " The credentials are temporary; renew them in time with 'distfs stores update'."
+            : "";
     try (Bucket bucket = context.buckets().connect(store)) {
-      probe(bucket);
-      isUnused =
-          context.table(table -> table.find(store.id()) == null)
-              && new BucketHandover(context).prepare(bucket);
+      bucket.ping();
+      if (store.access().options().isReadOnly()) {
+        List<String> _ = bucket.directories();
+      } else {
+        probe(bucket);
+        isUnused =
+            context.table(table -> table.find(store.id()) == null)
+                && new BucketHandover(context).prepare(bucket);
+        warnings +=
+            bucket.keepsVersions()
+                ? " The bucket keeps versions, so deletions free space only with a rule that expires noncurrent ones."
+                : "";
+      }
     }
     context.commit(new StoreChange.Put(store, newKeys.get()));
     if (isUnused) {
@@ -114,6 +141,7 @@ public record StoreCommands(
     }
     monitor.note(store, null);
     BucketProgress _ = context.fences().call(store.id(), StoreFence::check);
+    return warnings;
   }
 
   private void probe(Bucket bucket) {
@@ -122,7 +150,6 @@ public record StoreCommands(
             + "/probe-"
             + Scheduler.current().randomUuid();
     ClusterKey key = newKeys.get();
-    bucket.ping();
     bucket.write(key, name, ByteBuffer.allocate(PROBE_BYTES));
     try {
       ByteBuffer _ = bucket.read(key, name, PROBE_BYTES, ObjectLayout.FRAME_BYTES, PROBE_BYTES);
@@ -147,6 +174,12 @@ public record StoreCommands(
         throw new FsException(
             Errno.ENOENT,
             "the bucket at the new endpoint lacks " + missing + " objects; " + remedy);
+      }
+      int lacking = backups.countMissing(bucket);
+      if (lacking > 0) {
+        throw new FsException(
+            Errno.ENOENT,
+            "the bucket at the new endpoint lacks objects of " + lacking + " backups; " + remedy);
       }
     }
   }
@@ -183,7 +216,7 @@ public record StoreCommands(
   }
 
   private String remove(StorageClass.InStore store) {
-    new BackupRecords(context).requireUnlocked(store);
+    backups.requireUnused(store);
     if (context.cluster().read(state -> new StorageTable(state).classesInUse()).contains(store)) {
       throw new FsException(
           Errno.EBUSY,
@@ -196,19 +229,28 @@ public record StoreCommands(
     } catch (FsException e) { // a store that is gone for good must be removable
       leftover =
           " %d unused objects could not be deleted: %s"
-              .formatted(context.dequeue(store, Long.MAX_VALUE, _ -> {}), e.detail());
+              .formatted(context.dequeue(store, Long.MAX_VALUE, _ -> Set.of()), e.detail());
     }
     Store removed = existing(store);
+    long kept = backups.count(store);
     String unchecked =
         leftover.isEmpty() ? attempt(() -> context.fences().requireCurrent(store)) : "";
     context.commit(new StoreChange.Remove(store));
-    if (leftover.isEmpty()) {
+    if (leftover.isEmpty() && !removed.access().options().isReadOnly()) {
       leftover =
           unchecked.isEmpty()
               ? attempt(() -> new BucketHandover(context).clear(removed))
               : unchecked;
     }
-    return "Removed store " + store.name() + "." + leftover;
+    return "Removed store "
+        + store.name()
+        + "."
+        + leftover
+        + (kept == 0
+            ? ""
+            : " Its "
+                + kept
+                + " backups stay in the bucket, but this cluster no longer checks, prunes or builds on them.");
   }
 
   /** A step towards deleting the progress records; a sentence if it fails, else nothing. */

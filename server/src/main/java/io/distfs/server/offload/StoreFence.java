@@ -83,6 +83,14 @@ final class StoreFence {
             .formatted(store.name(), found.evidence);
   }
 
+  /** Whether the store may get no record. Does not block. */
+  boolean isReadOnly() {
+    return cluster
+        .read(state -> Optional.ofNullable(new StoreTable(state).find(store)))
+        .filter(row -> row.store().access().options().isReadOnly())
+        .isPresent();
+  }
+
   /** The last check of this term, or null. Does not block. */
   @Nullable Check lastCheck() {
     Check check = last;
@@ -159,6 +167,9 @@ final class StoreFence {
     long term = raft.term();
     BucketProgress listed = check();
     requireNotBehind();
+    if (isReadOnly()) {
+      return;
+    }
     if (listed.records().size() > ProgressObjects.RECORDS_MAX) {
       deleteSuperseded();
       throw objects().tooMany();
@@ -179,7 +190,10 @@ final class StoreFence {
   /** Does not block. */
   boolean hasSuperseded() {
     Check check = lastCheck();
-    return check != null && !check.listed.superseded().isEmpty() && cause() == null;
+    return check != null
+        && !check.listed.superseded().isEmpty()
+        && cause() == null
+        && !isReadOnly();
   }
 
   /**

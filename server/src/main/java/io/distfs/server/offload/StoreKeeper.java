@@ -79,19 +79,19 @@ public final class StoreKeeper implements Task {
     StoreScrub scrub = new StoreScrub(context, store, false);
     suspects.take(store).forEach(scrub::check);
     StoreFence fence = context.fences().of(store).fence;
-    if (fence.cause() != null) { // it has its own health code
+    if (fence.cause() != null || fence.isReadOnly()) { // the former has its own health code
       quarantines.remove(store);
       return;
     }
     LeakQuarantine quarantine = quarantines.computeIfAbsent(store, _ -> new LeakQuarantine());
     long now = Scheduler.current().now().getEpochSecond();
-    if (deletes) {
-      long _ = context.deleteQueued(store, now - GRACE.toSeconds());
-      deleteLeaks(store, quarantine);
-    }
     Duration period = scrubPeriod.get();
     if (!period.isZero() && Math.abs(now - fence.lastScrub().seconds()) >= period.toSeconds()) {
       scrub.runUnasked(quarantine);
+    }
+    if (deletes) { // the queue comes last, since it throws what has failed for any object
+      deleteLeaks(store, quarantine);
+      long _ = context.deleteQueued(store, now - GRACE.toSeconds());
     }
   }
 
@@ -103,11 +103,12 @@ public final class StoreKeeper implements Task {
       }
       context.fences().record(store); // so none is deleted without a record
       if (context.fences().of(store).fence.lastScrub().isComplete()) {
-        context.delete(
-            store,
-            context.table(
-                table -> due.stream().filter(leak -> table.isLeaked(store, leak)).toList()),
-            "leaked");
+        var _ = // the next scrub finds those that fail
+            context.delete(
+                store,
+                context.table(
+                    table -> due.stream().filter(leak -> table.isLeaked(store, leak)).toList()),
+                "leaked");
       }
       quarantine.remove(due);
     }

@@ -62,13 +62,19 @@ record StoreListing(StoreContext context, Bucket bucket) {
 
   /** Reads the object. An outage is thrown, and a block that was freed meanwhile is not damaged. */
   boolean isDamaged(Row row) {
+    return !matches(row.block, row.at.object())
+        && context.table(table -> table.isReferenced(row.at.object()));
+  }
+
+  /** Whether an object has the block's content. An outage is thrown. */
+  boolean matches(BlockInfo block, ObjectId object) {
     ClusterKey key = context.table(table -> Objects.requireNonNull(table.key()));
-    int length = row.block.length();
-    String name = row.at.object().name();
-    BooleanSupplier matches =
-        () ->
-            new Crc32c().ofBlock(bucket.read(key, name, length, 0, length)) == row.block.checksum();
-    return !passes(name, 0, matches) && context.table(table -> table.isReferenced(row.at.object()));
+    int length = block.length();
+    String name = object.name();
+    return passes(
+        name,
+        0,
+        () -> new Crc32c().ofBlock(bucket.read(key, name, length, 0, length)) == block.checksum());
   }
 
   /**

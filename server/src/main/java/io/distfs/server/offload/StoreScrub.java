@@ -1,9 +1,12 @@
 package io.distfs.server.offload;
 
 import io.distfs.rules.query.StoredExtents;
+import io.distfs.rules.row.BlockRow;
+import io.distfs.rules.row.Level;
 import io.distfs.rules.row.StorageTable;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.BlockInfo;
+import io.distfs.shared.fs.Location;
 import io.distfs.shared.fs.ObjectId;
 import io.distfs.shared.fs.StorageClass;
 import io.distfs.shared.id.BlockId;
@@ -12,10 +15,12 @@ import io.distfs.shared.maintenance.ScrubReport;
 import io.distfs.shared.message.StoreChange;
 import io.distfs.shared.runtime.Scheduler;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -37,7 +42,9 @@ final class StoreScrub {
   private final AtomicLong unknown = new AtomicLong();
   private final AtomicLong damaged = new AtomicLong();
   private final AtomicLong bytesLeft = new AtomicLong();
+  private final AtomicLong relinked = new AtomicLong();
   private final Set<BlockId> lost = ConcurrentHashMap.newKeySet();
+  private boolean relinks;
 
   /** With {@code reads} every frame is authenticated. */
   StoreScrub(StoreContext context, StorageClass.InStore store, boolean reads) {
@@ -48,8 +55,12 @@ final class StoreScrub {
 
   JobProgress progress() {
     return JobProgress.running(
-            "%d objects checked, %d damaged, %d deleted"
-                .formatted(objects.get(), damaged.get(), deleted.get()),
+            "%d objects checked, %d damaged, %d deleted%s"
+                .formatted(
+                    objects.get(),
+                    damaged.get(),
+                    deleted.get(),
+                    relinked.get() == 0 ? "" : ", " + relinked + " linked to their files again"),
             Math.max(0, bytesLeft.get()))
         .with("objects", objects.get())
         .with("objectsDeleted", deleted.get())
@@ -74,12 +85,27 @@ final class StoreScrub {
       compare(_ -> {});
       return verdict(JobProgress.State.FAILED, "; " + behind);
     }
-    deleted.addAndGet(context.deleteQueued(store, Long.MAX_VALUE));
+    if (context.fences().of(store).fence.isReadOnly()) {
+      compare(_ -> {});
+      return verdict(JobProgress.State.DONE, "");
+    }
+    AtomicReference<String> undeleted = new AtomicReference<>("");
+    try {
+      deleted.addAndGet(context.deleteQueued(store, Long.MAX_VALUE));
+    } catch (FsException e) { // an outage also ends the comparison
+      context.cluster().requireActive();
+      undeleted.set(e.detail());
+    }
+    relinks = context.cluster().state().level() >= Level.SCALE;
     compare(
         leaks -> {
-          context.delete(store, leaks, "leaked");
-          deleted.addAndGet(leaks.size());
+          Map<ObjectId, FsException> failed = context.delete(store, leaks, "leaked");
+          failed.values().forEach(failure -> undeleted.set(failure.detail()));
+          deleted.addAndGet(leaks.size() - failed.size());
         });
+    if (!undeleted.toString().isEmpty()) {
+      return verdict(JobProgress.State.FAILED, "; " + undeleted);
+    }
     context.fences().run(store, fence -> fence.noteScrub(true));
     try {
       context.fences().record(store);
@@ -139,13 +165,45 @@ final class StoreScrub {
             .read(state -> new StorageTable(state).usage(List.of()))
             .of(store)
             .bytes());
-    listing().forEach(this::checkAll, listed -> onLeaks.accept(leaksAmong(listed)));
+    listing()
+        .forEach(
+            this::checkAll,
+            listed -> {
+              if (relinks) {
+                relink(listed);
+              }
+              onLeaks.accept(leaksAmong(listed));
+            });
     bytesLeft.set(0);
   }
 
   /** With the store's present settings, which may change during a scrub. */
   private StoreListing listing() {
     return new StoreListing(context, context.bucket(store));
+  }
+
+  /** After a recovery from older metadata, such an object may be all that is left of its block. */
+  private void relink(Set<ObjectId> listed) {
+    context.forEach(
+        store,
+        context.table(
+            table -> listed.stream().filter(object -> table.canRelink(store, object)).toList()),
+        object -> {
+          BlockRow row =
+              context
+                  .cluster()
+                  .facts(facts -> facts.rowsAfter(new BlockId(object.block().value() - 1), 1))
+                  .stream()
+                  .findAny()
+                  .orElse(null);
+          var at = new Location.Stored(store, object, false);
+          if (row != null
+              && row.block().equals(object.block())
+              && listing().matches(row.info(), object)) {
+            context.commit(new StoreChange.Relink(at, row.version()));
+            relinked.incrementAndGet();
+          }
+        });
   }
 
   private List<ObjectId> leaksAmong(Set<ObjectId> listed) {

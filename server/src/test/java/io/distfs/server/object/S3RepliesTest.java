@@ -10,10 +10,13 @@ import com.sun.net.httpserver.HttpServer;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.store.StoreAccess;
 import io.distfs.shared.store.StoreCredentials;
+import io.distfs.shared.store.StoreOptions;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
@@ -67,6 +70,7 @@ class S3RepliesTest {
     "507, XMinioStorageFull, EACCES, is full",
     "403, QuotaExceeded, EACCES, is full",
     "400, KMS.DisabledException, EACCES, KMS key",
+    "400, ExpiredToken, EACCES, stores update",
     "403, InvalidObjectState, EIO, archived"
   })
   void aLastingRefusalGivesItsCauseAtOnce(int status, String code, Errno errno, String cause) {
@@ -156,7 +160,79 @@ class S3RepliesTest {
     assertThat(queries).hasSize(1);
   }
 
-  private S3ObjectStore store(String bucket, HttpHandler handler) {
+  @Test
+  void aProxyGetsTheRequestsWithTheirTokenAndStorageClass() {
+    serve(
+        exchange -> {
+          requests.add(
+              exchange.getRequestURI().getHost()
+                  + " "
+                  + exchange.getRequestHeaders().getFirst("X-Amz-Security-Token")
+                  + " "
+                  + exchange.getRequestHeaders().getFirst("X-Amz-Storage-Class"));
+          exchange.getResponseHeaders().add("ETag", "x");
+          exchange.getResponseHeaders().add("x-amz-version-id", "v1");
+          respond(exchange, 200, "");
+        });
+    var options = new StoreOptions(false, address(), 0, 0, "STANDARD_IA");
+    try (var store =
+        new S3ObjectStore(
+            new StoreAccess(
+                "http://127.0.0.2:" + server.getAddress().getPort(),
+                "region",
+                "data",
+                false,
+                "",
+                new StoreCredentials("HUSH1", "HUSH2", "token"),
+                options))) {
+      store.put("small", ByteBuffer.allocate(1));
+      store.put("large", ByteBuffer.allocate(1 << 20));
+      assertThat(store.keepsVersions()).isTrue();
+    }
+
+    assertThat(requests)
+        .containsExactly(
+            "PUT /data/small",
+            "127.0.0.2 token null",
+            "PUT /data/large",
+            "127.0.0.2 token STANDARD_IA");
+  }
+
+  /** A lower bound only, which a slow machine cannot break. */
+  @Test
+  void aBandwidthLimitHoldsInBothDirections() {
+    int rate = 256 << 10;
+    serve(
+        exchange -> {
+          exchange.getResponseHeaders().add("ETag", "x");
+          respond(exchange, 200, exchange.getRequestMethod().equals("GET") ? "x".repeat(rate) : "");
+        });
+    try (var store =
+        new S3ObjectStore(
+            new StoreAccess(
+                address(),
+                "region",
+                "data",
+                false,
+                "",
+                new StoreCredentials("HUSH1", "HUSH2"),
+                new StoreOptions(false, "", rate, rate, "")))) {
+      for (Runnable transfer :
+          List.<Runnable>of(
+              () -> store.put("k", ByteBuffer.allocate(rate)), () -> store.get("k", 0, rate))) {
+        long began = System.nanoTime();
+        transfer.run();
+        assertThat(Duration.ofNanos(System.nanoTime() - began))
+            .isGreaterThan(Duration.ofMillis(900));
+      }
+    }
+  }
+
+  private String address() {
+    return "http://127.0.0.1:" + server.getAddress().getPort();
+  }
+
+  private void serve(HttpHandler handler) {
     server.createContext(
         "/",
         exchange -> {
@@ -166,14 +242,13 @@ class S3RepliesTest {
         });
     server.setExecutor(threads);
     server.start();
+  }
+
+  private S3ObjectStore store(String bucket, HttpHandler handler) {
+    serve(handler);
     return new S3ObjectStore(
         new StoreAccess(
-            "http://127.0.0.1:" + server.getAddress().getPort(),
-            "region",
-            bucket,
-            false,
-            "",
-            new StoreCredentials("HUSH1", "HUSH2")));
+            address(), "region", bucket, false, "", new StoreCredentials("HUSH1", "HUSH2")));
   }
 
   private static void refuse(HttpExchange exchange, int status, String code) throws IOException {

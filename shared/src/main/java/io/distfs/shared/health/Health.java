@@ -46,6 +46,18 @@ public final class Health {
   /** The name of the activity by which the leader reports {@link HealthCode#QUOTA_NEAR_LIMIT}. */
   public static final String QUOTA_NEAR_LIMIT = "quota";
 
+  /** The name of the activity by which the leader reports {@link HealthCode#BACKUP_OVERDUE}. */
+  public static final String BACKUP_OVERDUE = "overdue";
+
+  /** The name of the activity by which the leader reports {@link HealthCode#BACKUP_DAMAGED}. */
+  public static final String BACKUP_DAMAGED = "damaged";
+
+  /**
+   * The name of the activity by which the leader reports {@link
+   * HealthCode#BACKUP_STORE_UNAVAILABLE}.
+   */
+  public static final String BACKUP_STORE_UNAVAILABLE = "backup store";
+
   private static final int SPACE_LOW_PERCENT = 15;
   private static final int SPACE_FULL_PERCENT = 2;
   private static final long SKEW_MILLIS_MAX = 2_000;
@@ -399,6 +411,12 @@ public final class Health {
       add(HealthCode.STORE_UNAVAILABLE, activity.detail());
     } else if (activity.name().equals(CLUSTER_BEHIND_STORE)) {
       add(HealthCode.CLUSTER_BEHIND_STORE, activity.detail());
+    } else if (activity.name().equals(BACKUP_OVERDUE)) {
+      add(HealthCode.BACKUP_OVERDUE, activity.detail());
+    } else if (activity.name().equals(BACKUP_DAMAGED)) {
+      add(HealthCode.BACKUP_DAMAGED, activity.detail());
+    } else if (activity.name().equals(BACKUP_STORE_UNAVAILABLE)) {
+      add(HealthCode.BACKUP_STORE_UNAVAILABLE, activity.detail());
     } else if (activity.name().equals(BLOCKS_IN_ONE_DOMAIN)) {
       add(HealthCode.BLOCKS_IN_ONE_DOMAIN, activity.detail());
     }

@@ -36,6 +36,15 @@ public enum HealthCode {
   CLUSTER_BEHIND_STORE(
       Severity.CRITICAL,
       "go back to the newest metadata, or give it up with 'distfs stores resume'"),
+  BACKUP_OVERDUE(
+      Severity.WARNING,
+      "remove the cause, which 'distfs status' and the leader's log show; the schedule then catches up"),
+  BACKUP_DAMAGED(
+      Severity.WARNING,
+      "'distfs backup verify' names the files; once a later backup is complete, delete this one"),
+  BACKUP_STORE_UNAVAILABLE(
+      Severity.WARNING,
+      "check the store and the network, or correct it with 'distfs stores update'"),
   DISK_ERRORS(
       Severity.WARNING,
       "check the server's log, dmesg and smartctl; replace the disk if errors recur"),

@@ -190,6 +190,9 @@ final class MutationNeeds {
     if (change.owner().kind() != SettingsOwner.Kind.DIRECTORY) {
       return Need.never("set the quotas of users and groups");
     }
+    if (change.values().keySet().stream().anyMatch(Setting::isOfBackups)) {
+      return Need.never("change the schedule of backups");
+    }
     // A schedule both takes and deletes snapshots.
     return Need.of(new InodeId(change.owner().id()), Access.CONFIGURE)
         .with(

@@ -4,6 +4,7 @@ import io.distfs.shared.fs.Location;
 import io.distfs.shared.fs.StorageClass;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.store.BackupId;
+import io.distfs.shared.store.BackupNote;
 import io.distfs.shared.store.BackupRecord;
 import io.distfs.shared.store.ClusterKey;
 import io.distfs.shared.store.Store;
@@ -45,10 +46,7 @@ public sealed interface StoreChange extends StorageChange {
   record KeyShown() implements StoreChange {}
 
   /** What {@code distfs backup} may ask for. */
-  sealed interface OfBackups extends StoreChange {
-    /** The session of the command. */
-    SessionId session();
-  }
+  sealed interface OfBackups extends StoreChange {}
 
   /** Locks a store's backups until the session ends. EBUSY; ENOLCK if it has ended. */
   record LockBackups(StorageClass.InStore store, SessionId session) implements OfBackups {}
@@ -62,4 +60,26 @@ public sealed interface StoreChange extends StorageChange {
   /** Removes a record, if there is one. ENOLCK without the lock. */
   record DropBackup(StorageClass.InStore store, BackupId id, SessionId session)
       implements OfBackups {}
+
+  /** Notes an event of those backups that have a record. From feature level 16. */
+  record NoteBackups(BackupNote.Event event, List<BackupId> ids) implements OfBackups {
+    /** Most backups. */
+    public static final int IDS_MAX = 256;
+
+    public NoteBackups {
+      ids = List.copyOf(ids);
+    }
+  }
+
+  /**
+   * Changes the settings {@linkplain Setting#isOfBackups of backups}, which no session may. ENODEV
+   * unless the store can be written. From feature level 16.
+   */
+  record ScheduleBackups(Mutation.ChangeSettings change) implements StoreChange {}
+
+  /**
+   * Gives a block the verified object of an adopted cluster as its location, unless its row has
+   * changed since that version. From feature level 16.
+   */
+  record Relink(Location.Stored found, long version) implements StoreChange {}
 }

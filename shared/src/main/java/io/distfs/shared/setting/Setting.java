@@ -30,7 +30,13 @@ public enum Setting {
   /** Seconds; absent stands for {@link #CLASS_AFTER_SECONDS_DEFAULT}. */
   CLASS_AFTER(11, "class-after", true, 3650L * 24 * 3600),
   /** 1 for on. */
-  PACK(12, "pack", true, 1);
+  PACK(12, "pack", true, 1),
+  /** The number of the {@link StorageClass.InStore} that gets scheduled backups. */
+  BACKUP(13, "backup", false, Long.MAX_VALUE),
+  /** A {@link SnapshotSchedule}; off stands for {@link SnapshotSchedule#BACKUP_DEFAULT}. */
+  BACKUP_KEEP(14, "backup-keep", false, SnapshotSchedule.PACKED_MAX),
+  /** 1 to leave out what has the flag {@code nodump}. */
+  BACKUP_EXCLUDE(15, "backup-exclude", false, 1);
 
   /** The age of a file's ctime at which it is packed and moved. */
   public static final long CLASS_AFTER_SECONDS_DEFAULT = 86_400;
@@ -80,7 +86,18 @@ public enum Setting {
   public boolean isLimit() {
     return switch (this) {
       case QUOTA, QUOTA_FILES, QUOTA_SOFT, QUOTA_FILES_SOFT -> true;
-      case COMPRESSION, DEDUP, SNAPSHOTS, TRASH, QUOTA_GRACE, CLASS, CLASS_AFTER, PACK -> false;
+      case COMPRESSION,
+          DEDUP,
+          SNAPSHOTS,
+          TRASH,
+          QUOTA_GRACE,
+          CLASS,
+          CLASS_AFTER,
+          PACK,
+          BACKUP,
+          BACKUP_KEEP,
+          BACKUP_EXCLUDE ->
+          false;
     };
   }
 
@@ -99,9 +116,22 @@ public enum Setting {
     return this == CLASS || this == CLASS_AFTER || this == PACK;
   }
 
+  /**
+   * Whether it is part of a backup schedule, which only an administrator on a server changes, from
+   * feature level 16.
+   */
+  public boolean isOfBackups() {
+    return this == BACKUP || this == BACKUP_KEEP || this == BACKUP_EXCLUDE;
+  }
+
   /** Whether the setting can have this value. */
   public boolean accepts(long value) {
-    return value >= OFF && value <= valueMax && (this != CLASS || StorageClass.find(value) != null);
+    return value >= OFF
+        && value <= valueMax
+        && (this != CLASS || StorageClass.find(value) != null)
+        && (this != BACKUP
+            || value == OFF
+            || StorageClass.find(value) instanceof StorageClass.InStore);
   }
 
   /** The setting with this tag, or null. */

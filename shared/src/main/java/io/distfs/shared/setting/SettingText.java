@@ -55,7 +55,7 @@ public final class SettingText {
   /** A value, or {@link Setting#INHERIT}. A zero is refused: it could mean none or unlimited. */
   public static long parse(Setting setting, String text) {
     String word = text.strip().toLowerCase(Locale.ROOT);
-    boolean canBeOff = setting != Setting.CLASS_AFTER;
+    boolean canBeOff = setting != Setting.CLASS_AFTER && setting != Setting.BACKUP_KEEP;
     if ((canBeOff && word.equals("off")) || word.equals("inherit")) {
       return word.equals("off") ? Setting.OFF : Setting.INHERIT;
     }
@@ -63,7 +63,12 @@ public final class SettingText {
         switch (setting) {
           case COMPRESSION -> CODECS.indexOf(word.equals("on") ? "zstd" : word);
           case DEDUP, PACK -> word.equals("on") ? 1 : INVALID;
-          case SNAPSHOTS -> parseSchedule(word);
+          case SNAPSHOTS, BACKUP_KEEP -> parseSchedule(word);
+          case BACKUP ->
+              Optional.ofNullable(StorageClass.parse(word.replaceFirst("^(s3:)?", "s3:")))
+                  .map(StorageClass::number)
+                  .orElse(INVALID);
+          case BACKUP_EXCLUDE -> word.equals("nodump") ? 1 : INVALID;
           case CLASS ->
               Optional.ofNullable(StorageClass.parse(word))
                   .map(StorageClass::number)
@@ -86,7 +91,9 @@ public final class SettingText {
     return switch (setting) {
       case COMPRESSION -> "one of zstd, lz4 and on";
       case DEDUP, PACK -> "on";
-      case SNAPSHOTS ->
+      case BACKUP -> "the name of a store; see 'distfs stores'";
+      case BACKUP_EXCLUDE -> "nodump";
+      case SNAPSHOTS, BACKUP_KEEP ->
           "any of minutely:N,hourly:N,daily:N,weekly:N,monthly:N with N from 1 to "
               + SnapshotSchedule.COUNT_MAX;
       case QUOTA_GRACE -> "a time of at least 1s, such as 12h or 7d";
@@ -130,6 +137,9 @@ public final class SettingText {
 
   /** The text that {@link #parse} reads as this value. Sizes are in bytes. */
   public static String format(Setting setting, long value) {
+    if (value == Setting.OFF && setting == Setting.BACKUP_KEEP) {
+      return format(SnapshotSchedule.BACKUP_DEFAULT);
+    }
     if (value == Setting.OFF && setting != Setting.CLASS) {
       return setting == Setting.CLASS_AFTER
           ? TimeSpan.text(Duration.ofSeconds(Setting.CLASS_AFTER_SECONDS_DEFAULT))
@@ -138,7 +148,9 @@ public final class SettingText {
     return switch (setting) {
       case COMPRESSION -> CODECS.get((int) value);
       case DEDUP, PACK -> "on";
-      case SNAPSHOTS -> format(new SnapshotSchedule(value));
+      case SNAPSHOTS, BACKUP_KEEP -> format(new SnapshotSchedule(value));
+      case BACKUP -> StorageClass.store(value).name();
+      case BACKUP_EXCLUDE -> "nodump";
       case QUOTA, QUOTA_FILES, QUOTA_SOFT, QUOTA_FILES_SOFT -> Long.toString(value);
       case QUOTA_GRACE, CLASS_AFTER -> TimeSpan.text(Duration.ofSeconds(value));
       case CLASS -> StorageClass.of(value).toString();

@@ -14,6 +14,10 @@ public record SnapshotSchedule(long packed) {
 
   static final long PACKED_MAX = (1L << 60) - 1;
 
+  /** For a directory that sets {@code backup} alone. */
+  public static final SnapshotSchedule BACKUP_DEFAULT =
+      new SnapshotSchedule(0).with(Period.DAILY, 7).with(Period.WEEKLY, 4).with(Period.MONTHLY, 12);
+
   /** Shortest first. */
   public enum Period {
     MINUTELY(0),

@@ -73,12 +73,10 @@ final class CredentialsFile {
       file.readAssignments(lines);
     }
     Map<Field, String> keys = file.chosenProfile();
-    if (!keys.getOrDefault(Field.SESSION_TOKEN, "").isEmpty()) {
-      throw new FsException(
-          Errno.EINVAL,
-          "the credentials have a session token, so they expire; give a long-term access key");
-    }
-    return new StoreCredentials(required(keys, Field.ACCESS_KEY), required(keys, Field.SECRET_KEY));
+    return new StoreCredentials(
+        required(keys, Field.ACCESS_KEY),
+        required(keys, Field.SECRET_KEY),
+        keys.getOrDefault(Field.SESSION_TOKEN, ""));
   }
 
   private void readJson(Map<?, ?> object) {

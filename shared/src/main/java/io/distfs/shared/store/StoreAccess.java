@@ -26,7 +26,8 @@ public record StoreAccess(
     String bucket,
     boolean virtualHost,
     String caPem,
-    StoreCredentials credentials) {
+    StoreCredentials credentials,
+    StoreOptions options) {
   private static final int ENDPOINT_CHARACTERS_MAX = 1024;
   private static final int PORT_MAX = 65_535;
   private static final int CA_BYTES_MAX = 64 * 1024;
@@ -34,6 +35,17 @@ public record StoreAccess(
 
   /** Wider than Amazon's rule for new buckets, which other stores and old buckets do not follow. */
   private static final Pattern BUCKET = Pattern.compile("(\\w{1,64}:)?\\p{Alnum}[\\w.-]{2,254}");
+
+  /** With the default options. */
+  public StoreAccess(
+      String endpoint,
+      String region,
+      String bucket,
+      boolean virtualHost,
+      String caPem,
+      StoreCredentials credentials) {
+    this(endpoint, region, bucket, virtualHost, caPem, credentials, StoreOptions.DEFAULT);
+  }
 
   /**
    * Checks the form of every field, without network access.
@@ -60,6 +72,12 @@ public record StoreAccess(
         !caPem.contains("PRIVATE KEY"), "the CA file holds a private key; give only certificates");
     var _ = certificates();
     credentials.validate();
+    options.validate();
+  }
+
+  /** Whether it has fields that rows and messages lack below feature level 16. */
+  public boolean isExtended() {
+    return !options.equals(StoreOptions.DEFAULT) || credentials.isTemporary();
   }
 
   /**
@@ -106,7 +124,7 @@ public record StoreAccess(
     }
   }
 
-  private static void require(boolean holds, String problem) {
+  static void require(boolean holds, String problem) {
     if (!holds) {
       throw new FsException(Errno.EINVAL, problem);
     }

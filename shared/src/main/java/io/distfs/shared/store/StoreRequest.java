@@ -1,6 +1,10 @@
 package io.distfs.shared.store;
 
 import io.distfs.shared.fs.StorageClass;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.setting.Setting;
+import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,8 +23,18 @@ public sealed interface StoreRequest {
       StorageClass.InStore store,
       String endpoint,
       String caPem,
-      @Nullable StoreCredentials credentials)
+      @Nullable StoreCredentials credentials,
+      StoreOptions.Change options)
       implements StoreRequest {
+    /** Keeps the region and the options. */
+    public Update(
+        StorageClass.InStore store,
+        String endpoint,
+        String caPem,
+        @Nullable StoreCredentials credentials) {
+      this(store, endpoint, caPem, credentials, StoreOptions.Change.NONE);
+    }
+
     /** The store as it is to be. */
     public Store applyTo(Store old) {
       StoreAccess was = old.access();
@@ -28,11 +42,12 @@ public sealed interface StoreRequest {
           store,
           new StoreAccess(
               endpoint.isEmpty() ? was.endpoint() : endpoint,
-              was.region(),
+              Objects.requireNonNullElse(options.region(), was.region()),
               was.bucket(),
               was.virtualHost(),
               caPem.isEmpty() ? was.caPem() : caPem,
-              credentials == null ? was.credentials() : credentials),
+              credentials == null ? was.credentials() : credentials,
+              options.applyTo(was.options())),
           old.prefix());
     }
   }
@@ -45,6 +60,12 @@ public sealed interface StoreRequest {
 
   /** Lets a cluster that is behind the store change it again. */
   record Resume(StorageClass.InStore store) implements StoreRequest {}
+
+  /**
+   * Changes settings that are {@linkplain Setting#isOfBackups of backups}, as {@code distfs set}
+   * does.
+   */
+  record Schedule(InodeId directory, Map<Setting, Long> values) implements StoreRequest {}
 
   /** Refused while the store is in use. */
   record Remove(StorageClass.InStore store) implements StoreRequest {}

@@ -13,6 +13,7 @@ import io.distfs.shared.message.LevelPlan;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.ServerRequest;
 import io.distfs.shared.message.StoreChange;
+import io.distfs.shared.store.BackupNote;
 import io.distfs.shared.store.BackupState;
 import io.distfs.shared.store.StoreRequest;
 import io.distfs.shared.wire.AdminCodec;
@@ -25,6 +26,7 @@ import io.distfs.shared.wire.StoreCodec;
 import io.distfs.shared.wire.UpgradeCodec;
 import io.distfs.shared.wire.WireCodec;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
 
 /** The requests that change the cluster, which enter by a server's admin socket. */
@@ -88,6 +90,12 @@ public final class AdminRpcs {
           MessageKind.BACKUP_STATE,
           WireCodec.optional(BackupCodec::encodeChange, BackupCodec::decodeChange),
           WireCodec.optional(BackupCodec::encodeState, BackupCodec::decodeState));
+
+  public static final Rpc<Empty, List<BackupNote>> BACKUP_NOTES =
+      new Rpc<>(
+          MessageKind.BACKUP_NOTES,
+          WireCodec.EMPTY,
+          new WireCodec<>(BackupCodec::encodeNotes, BackupCodec::decodeNotes));
 
   /** Responds with the name of the checkpoint's directory. */
   public static final Rpc<Empty, String> BACKUP =

@@ -39,7 +39,7 @@ public enum MessageKind {
   /** Where a block lies on the server's disk, for a client on the same machine. */
   BLOCK_LOCATE(16, Senders.MOUNTS, ReadOnly.ALLOW, Scoped.NEVER, Throttle.NONE, Route.DIRECT),
   /** Several ranges of blocks, with a status and checksums for each. */
-  BLOCK_READV(17, Senders.MOUNTS, ReadOnly.ALLOW, Scoped.TICKET, Throttle.NONE, Route.DIRECT),
+  BLOCK_READV(17, Senders.KNOWN_KEYS, ReadOnly.ALLOW, Scoped.TICKET, Throttle.NONE, Route.DIRECT),
   /** Several small blocks on their way along one chain, with a status for each. */
   BLOCK_BATCH(18, Senders.KNOWN_KEYS, ReadOnly.DENY, Scoped.GRANT, Throttle.NONE, Route.DIRECT),
   /** The rules of a newer version begin to count: on the admin socket, from there to the leader. */
@@ -128,6 +128,9 @@ public enum MessageKind {
   /** Reads or changes the records of backups: on the admin socket, and from there to the leader. */
   BACKUP_STATE(
       94, Senders.SERVERS, ReadOnly.DENY, Scoped.NEVER, Throttle.NONE, Route.ADMIN_TO_LEADER),
+  /** Reads the notes of backups: on the admin socket, and from there to the leader. */
+  BACKUP_NOTES(
+      96, Senders.SERVERS, ReadOnly.DENY, Scoped.NEVER, Throttle.NONE, Route.ADMIN_TO_LEADER),
   /** On the admin socket: an {@code ObjectRequest}. */
   BACKUP_OBJECT(95, Senders.LOCAL, ReadOnly.DENY, Scoped.NEVER, Throttle.NONE, Route.UNIX_SOCKET),
   /** A {@code DiskRequest}: on the admin socket, and from there to the server that has the disk. */

@@ -3,9 +3,11 @@ package io.distfs.shared.wire;
 import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.message.StoreChange;
 import io.distfs.shared.store.BackupId;
+import io.distfs.shared.store.BackupNote;
 import io.distfs.shared.store.BackupRecord;
 import io.distfs.shared.store.BackupState;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /** Bytes of the messages about backup records. Decoders throw FsException EBADMSG. Stateless. */
 public final class BackupCodec {
@@ -13,7 +15,11 @@ public final class BackupCodec {
   private static final int LOCK = 11;
   private static final int RECORD = 12;
   private static final int DROP = 13;
+  private static final int NOTE = 18;
+
   private static final int RECORD_BYTES = 33;
+  private static final int ID_BYTES = 12;
+  private static final int NOTE_BYTES = 29;
 
   private BackupCodec() {}
 
@@ -54,19 +60,54 @@ public final class BackupCodec {
                     BackupCodec::readRecord)));
   }
 
+  /** The response to {@code BACKUP_NOTES}. */
+  public static ByteBuffer encodeNotes(List<BackupNote> notes) {
+    WireWriter writer = new WireWriter();
+    writer.count16("notes", notes.size(), BackupRecord.COUNT_MAX);
+    for (BackupNote note : notes) {
+      writeId(writer, note.id());
+      writer.u8(note.bits());
+      writer.i64(note.checkedSeconds());
+      writer.i64(note.abandonedSeconds());
+    }
+    return writer.toBuffer();
+  }
+
+  /** Reverses {@link #encodeNotes}. */
+  public static List<BackupNote> decodeNotes(ByteBuffer bytes) {
+    return Decoding.decode(
+        "notes of backups",
+        bytes,
+        reader ->
+            Decoding.readAll(
+                reader,
+                reader.count16("notes", BackupRecord.COUNT_MAX, NOTE_BYTES),
+                in -> new BackupNote(readId(in), BackupNote.factsOf(in.u8()), in.i64(), in.i64())));
+  }
+
   static void write(WireWriter writer, StoreChange.OfBackups change) {
     switch (change) {
-      case StoreChange.LockBackups lock -> StoreCodec.write(writer, LOCK, lock.store());
+      case StoreChange.LockBackups lock -> {
+        StoreCodec.write(writer, LOCK, lock.store());
+        IdCodec.write(writer, lock.session());
+      }
       case StoreChange.RecordBackup put -> {
         writer.u8(RECORD);
         writeRecord(writer, put.backup());
+        IdCodec.write(writer, put.session());
       }
       case StoreChange.DropBackup drop -> {
         StoreCodec.write(writer, DROP, drop.store());
         writeId(writer, drop.id());
+        IdCodec.write(writer, drop.session());
+      }
+      case StoreChange.NoteBackups note -> {
+        writer.u8(NOTE);
+        writer.u8(note.event().tag());
+        writer.count16("backups", note.ids().size(), StoreChange.NoteBackups.IDS_MAX);
+        Decoding.writeAll(writer, note.ids(), BackupCodec::writeId);
       }
     }
-    IdCodec.write(writer, change.session());
   }
 
   static StoreChange.OfBackups readChange(int tag, WireReader reader) {
@@ -77,8 +118,23 @@ public final class BackupCodec {
       case DROP ->
           new StoreChange.DropBackup(
               StoreCodec.readId(reader), readId(reader), IdCodec.readSession(reader));
+      case NOTE -> readNote(reader);
       default -> throw reader.unknown("change of storage", tag);
     };
+  }
+
+  private static StoreChange.NoteBackups readNote(WireReader reader) {
+    int tag = reader.u8();
+    BackupNote.Event event = BackupNote.Event.ofTag(tag);
+    if (event == null) {
+      throw reader.unknown("event of a backup", tag);
+    }
+    return new StoreChange.NoteBackups(
+        event,
+        Decoding.readAll(
+            reader,
+            reader.count16("backups", StoreChange.NoteBackups.IDS_MAX, ID_BYTES),
+            BackupCodec::readId));
   }
 
   private static void writeRecord(WireWriter writer, BackupRecord backup) {

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The read-only, unlisted attribute by which a mount shows a directory's settings to any user. Its
  * value is UTF-8 text with one line for each key: the key, the value and, unless that is the
- * default, the path of the directory that sets it, separated by tabs. The keys of soft limits and
- * storage classes appear only if they are set. Stateless.
+ * default, the path of the directory that sets it, separated by tabs. The keys of soft limits,
+ * storage classes and backups appear only if they are set. Stateless.
  */
 public final class DirectoryAttribute {
   /** Without the namespace, as Java names user attributes. */
@@ -56,7 +56,7 @@ public final class DirectoryAttribute {
     List<Line> lines = new ArrayList<>();
     for (Setting setting : Setting.values()) {
       EffectiveSettings.Value found = settings.values().get(setting);
-      if (found == null && (setting.isSoft() || setting.isOfStorage())) {
+      if (found == null && (setting.isSoft() || setting.isOfStorage() || setting.isOfBackups())) {
         continue;
       }
       lines.add(

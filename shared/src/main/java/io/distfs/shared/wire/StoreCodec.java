@@ -5,11 +5,15 @@ import io.distfs.shared.fs.Location;
 import io.distfs.shared.fs.ObjectId;
 import io.distfs.shared.fs.StorageClass;
 import io.distfs.shared.id.ClusterId;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.StoreChange;
+import io.distfs.shared.setting.SettingsOwner;
 import io.distfs.shared.store.ClusterKey;
 import io.distfs.shared.store.Store;
 import io.distfs.shared.store.StoreAccess;
 import io.distfs.shared.store.StoreCredentials;
+import io.distfs.shared.store.StoreOptions;
 import io.distfs.shared.store.StoreRequest;
 import io.distfs.shared.store.StoreStatus;
 import java.nio.ByteBuffer;
@@ -29,6 +33,10 @@ public final class StoreCodec {
   private static final int UPDATE = 9;
   private static final int SHOW_KEY = 10;
   private static final int RESUME = 14; // after those of BackupCodec
+  private static final int PUT_EXTENDED = 15;
+  private static final int UPDATE_EXTENDED = 16;
+  private static final int SCHEDULE = 17;
+  private static final int RELINK = 19;
 
   private StoreCodec() {}
 
@@ -46,15 +54,12 @@ public final class StoreCodec {
         write(writer, SCRUB, scrub.store());
         writer.flag(scrub.reads());
       }
-      case StoreRequest.Update update -> {
-        write(writer, UPDATE, update.store());
-        writer.text("endpoint", update.endpoint());
-        writePem(writer, update.caPem());
-        StoreCredentials credentials = update.credentials();
-        writer.flag(credentials != null);
-        if (credentials != null) {
-          write(writer, credentials);
-        }
+      case StoreRequest.Update update -> write(writer, update);
+      case StoreRequest.Schedule schedule -> {
+        writer.u8(SCHEDULE);
+        SettingsCodec.write(
+            writer,
+            new Mutation.ChangeSettings(SettingsOwner.of(schedule.directory()), schedule.values()));
       }
     }
     return writer.toBuffer();
@@ -71,18 +76,20 @@ public final class StoreCodec {
   private static StoreRequest readRequest(WireReader reader) {
     int tag = reader.u8();
     return switch (tag) {
-      case PUT -> new StoreRequest.Add(readStore(reader));
+      case PUT, PUT_EXTENDED -> new StoreRequest.Add(readStore(reader, tag == PUT_EXTENDED));
       case REMOVE -> new StoreRequest.Remove(readId(reader));
       case ADOPT -> new StoreRequest.Adopt(readId(reader));
       case RESUME -> new StoreRequest.Resume(readId(reader));
       case SHOW_KEY -> new StoreRequest.ShowKey();
       case SCRUB -> new StoreRequest.Scrub(readId(reader), reader.flag("reads"));
-      case UPDATE ->
-          new StoreRequest.Update(
-              readId(reader),
-              reader.text("endpoint"),
-              readPem(reader),
-              reader.flag("credentials") ? readCredentials(reader) : null);
+      case UPDATE, UPDATE_EXTENDED -> readUpdate(reader, tag == UPDATE_EXTENDED);
+      case SCHEDULE -> {
+        Mutation.ChangeSettings change = SettingsCodec.readChange(reader);
+        if (change.owner().kind() != SettingsOwner.Kind.DIRECTORY) {
+          throw reader.invalid("want a directory", null);
+        }
+        yield new StoreRequest.Schedule(new InodeId(change.owner().id()), change.values());
+      }
       default -> throw reader.unknown("request about a store", tag);
     };
   }
@@ -99,6 +106,14 @@ public final class StoreCodec {
       case StoreChange.Mark(Location.Stored found) -> write(writer, MARK, found);
       case StoreChange.KeyShown _ -> writer.u8(SHOW_KEY);
       case StoreChange.OfBackups ofBackups -> BackupCodec.write(writer, ofBackups);
+      case StoreChange.ScheduleBackups schedule -> {
+        writer.u8(SCHEDULE);
+        SettingsCodec.write(writer, schedule.change());
+      }
+      case StoreChange.Relink relink -> {
+        write(writer, RELINK, relink.found());
+        writer.u63("version", relink.version());
+      }
       case StoreChange.Dequeue done -> {
         write(writer, DEQUEUE, done.store());
         writer.count16("tickets", done.tickets().size(), StoreChange.Dequeue.TICKETS_MAX);
@@ -132,19 +147,42 @@ public final class StoreCodec {
 
   private static void write(WireWriter writer, Store store) {
     StoreAccess access = store.access();
-    write(writer, PUT, store.id());
+    write(writer, access.isExtended() ? PUT_EXTENDED : PUT, store.id());
     writer.text("endpoint", access.endpoint());
     writer.text("region", access.region());
     writer.text("bucket", access.bucket());
     writer.flag(access.virtualHost());
     writePem(writer, access.caPem());
-    write(writer, access.credentials());
+    write(writer, access.credentials(), access.isExtended());
+    if (access.isExtended()) {
+      StoreOptionsCodec.write(writer, access.options());
+    }
     writer.text("prefix", store.prefix());
   }
 
-  private static void write(WireWriter writer, StoreCredentials credentials) {
+  private static void write(WireWriter writer, StoreRequest.Update update) {
+    StoreCredentials credentials = update.credentials();
+    boolean isExtended =
+        !update.options().equals(StoreOptions.Change.NONE)
+            || (credentials != null && credentials.isTemporary());
+    write(writer, isExtended ? UPDATE_EXTENDED : UPDATE, update.store());
+    writer.text("endpoint", update.endpoint());
+    writePem(writer, update.caPem());
+    writer.flag(credentials != null);
+    if (credentials != null) {
+      write(writer, credentials, isExtended);
+    }
+    if (isExtended) {
+      StoreOptionsCodec.write(writer, update.options());
+    }
+  }
+
+  private static void write(WireWriter writer, StoreCredentials credentials, boolean isExtended) {
     writer.text("access key", credentials.accessKey());
     writer.text("secret key", credentials.secretKey());
+    if (isExtended) {
+      StoreOptionsCodec.writeToken(writer, credentials.sessionToken());
+    }
   }
 
   private static void writePem(WireWriter writer, String pem) {
@@ -157,7 +195,8 @@ public final class StoreCodec {
 
   static StoreChange readChange(int tag, WireReader reader) {
     return switch (tag) {
-      case PUT -> new StoreChange.Put(readStore(reader), readKey(reader));
+      case PUT, PUT_EXTENDED ->
+          new StoreChange.Put(readStore(reader, tag == PUT_EXTENDED), readKey(reader));
       case REMOVE -> new StoreChange.Remove(readId(reader));
       case ADOPT -> new StoreChange.Adopt(readId(reader));
       case SCRUB -> new StoreChange.Scrubbed(readId(reader));
@@ -170,6 +209,8 @@ public final class StoreCodec {
                   reader.count16("tickets", StoreChange.Dequeue.TICKETS_MAX, Long.BYTES),
                   WireReader::i64));
       case SHOW_KEY -> new StoreChange.KeyShown();
+      case SCHEDULE -> new StoreChange.ScheduleBackups(SettingsCodec.readChange(reader));
+      case RELINK -> new StoreChange.Relink(readStored(reader), reader.u63("version"));
       default -> BackupCodec.readChange(tag, reader);
     };
   }
@@ -207,7 +248,16 @@ public final class StoreCodec {
     }
   }
 
-  private static Store readStore(WireReader reader) {
+  private static StoreRequest.Update readUpdate(WireReader reader, boolean isExtended) {
+    return new StoreRequest.Update(
+        readId(reader),
+        reader.text("endpoint"),
+        readPem(reader),
+        reader.flag("credentials") ? readCredentials(reader, isExtended) : null,
+        isExtended ? StoreOptionsCodec.readChange(reader) : StoreOptions.Change.NONE);
+  }
+
+  private static Store readStore(WireReader reader, boolean isExtended) {
     return new Store(
         readId(reader),
         new StoreAccess(
@@ -216,12 +266,16 @@ public final class StoreCodec {
             reader.text("bucket"),
             reader.flag("virtual host"),
             readPem(reader),
-            readCredentials(reader)),
+            readCredentials(reader, isExtended),
+            isExtended ? StoreOptionsCodec.readOptions(reader) : StoreOptions.DEFAULT),
         reader.text("prefix"));
   }
 
-  private static StoreCredentials readCredentials(WireReader reader) {
-    return new StoreCredentials(reader.text("access key"), reader.text("secret key"));
+  private static StoreCredentials readCredentials(WireReader reader, boolean isExtended) {
+    return new StoreCredentials(
+        reader.text("access key"),
+        reader.text("secret key"),
+        isExtended ? StoreOptionsCodec.readToken(reader) : "");
   }
 
   private static String readPem(WireReader reader) {

@@ -123,6 +123,10 @@ class HealthTest {
           activity = new Activity(Health.CLUSTER_BEHIND_STORE, "behind", 0, -1, false);
       case STORE_UNAVAILABLE ->
           activity = new Activity(Health.STORE_UNAVAILABLE, "down", 0, -1, false);
+      case BACKUP_OVERDUE -> activity = new Activity(Health.BACKUP_OVERDUE, "late", 0, -1, false);
+      case BACKUP_DAMAGED -> activity = new Activity(Health.BACKUP_DAMAGED, "gone", 0, -1, false);
+      case BACKUP_STORE_UNAVAILABLE ->
+          activity = new Activity(Health.BACKUP_STORE_UNAVAILABLE, "down", 0, -1, false);
       case INLINE_DATA_FULL ->
           activity = new Activity(Health.INLINE_DATA_FULL, "full", 0, -1, false);
       case TRASH_PURGED_EARLY ->

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -41,7 +42,7 @@ class CredentialsFileTest {
       delimiter = '|',
       textBlock =
           """
-      AWS_ACCESS_KEY_ID=HUSH~AWS_SECRET_ACCESS_KEY=HUSH~AWS_SESSION_TOKEN=HUSH | session token
+      AWS_ACCESS_KEY_ID=HUSH~AWS_SECRET_ACCESS_KEY=HUSH~AWS_SESSION_TOKEN=HUSH HUSH | session token
       [a]~aws_access_key_id=HUSH~[b]~aws_access_key_id=HUSH | several profiles
       [default]~aws_access_key_id=HUSH~[b]~aws_secret_access_key=HUSH | no secret-key
       [default]~role_arn=HUSH | no access-key
@@ -55,5 +56,15 @@ class CredentialsFileTest {
         .hasMessageContaining(cause)
         .hasMessageNotContaining("HUSH")
         .hasNoCause();
+  }
+
+  @Test
+  void temporaryCredentialsKeepTheirToken() {
+    String token = "T+/".repeat(700) + "=";
+    String text =
+        "[default]\naws_access_key_id=a\naws_secret_access_key=s\naws_session_token=" + token;
+
+    assertThat(StoreCredentials.parse(text.getBytes(UTF_8)))
+        .isEqualTo(new StoreCredentials("a", "s", token));
   }
 }

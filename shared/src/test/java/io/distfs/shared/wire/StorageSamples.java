@@ -11,14 +11,19 @@ import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.id.SessionId;
+import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.StorageChange;
 import io.distfs.shared.message.StoreChange;
+import io.distfs.shared.setting.Setting;
+import io.distfs.shared.setting.SettingsOwner;
 import io.distfs.shared.store.BackupId;
+import io.distfs.shared.store.BackupNote;
 import io.distfs.shared.store.BackupRecord;
 import io.distfs.shared.store.ClusterKey;
 import io.distfs.shared.store.Store;
 import io.distfs.shared.store.StoreAccess;
 import io.distfs.shared.store.StoreCredentials;
+import io.distfs.shared.store.StoreOptions;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -68,6 +73,30 @@ final class StorageSamples {
         new StoreChange.RecordBackup(
             new BackupRecord(id, backup, new InodeId(9), 3, true), session));
     all.put("drop-backup", new StoreChange.DropBackup(id, backup, session));
+    all.put(
+        "note-backups",
+        new StoreChange.NoteBackups(BackupNote.Event.FOUND_DAMAGED, List.of(backup)));
+    all.put(
+        "schedule-backups",
+        new StoreChange.ScheduleBackups(
+            new Mutation.ChangeSettings(
+                SettingsOwner.of(new InodeId(9)), Map.of(Setting.BACKUP, id.number()))));
+    all.put("relink-object", new StoreChange.Relink(stored, 6));
+    all.put(
+        "put-store-with-options",
+        new StoreChange.Put(
+            new Store(
+                id,
+                new StoreAccess(
+                    "http://h",
+                    "r",
+                    "b",
+                    true,
+                    "",
+                    new StoreCredentials("a", "s", "t"),
+                    new StoreOptions(true, "x", 2, 3, "c")),
+                "p"),
+            new ClusterKey(ByteString.of("k".repeat(ClusterKey.BYTES)))));
     return all;
   }
 

@@ -9,9 +9,9 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
 /**
- * Dependencies point one way: fuse-mount and cli to client, client and server to shared. By
- * packages: the module of the rules brings the namespace of the server within reach of the client,
- * and only these tests keep it from being used there.
+ * Dependencies point one way: fuse-mount and cli to client, backup to client and server, client and
+ * server to shared. By packages: the module of the rules brings the namespace of the server within
+ * reach of the client, and only these tests keep it from being used there.
  */
 @AnalyzeClasses(packages = "io.distfs", importOptions = ProductOnly.class)
 class ModuleDirectionTest {
@@ -19,6 +19,7 @@ class ModuleDirectionTest {
   private static final String SERVER = "io.distfs.server..";
   private static final String CLIENT = "io.distfs.client..";
   private static final String MOUNT = "io.distfs.mount..";
+  private static final String BACKUP = "io.distfs.backup..";
   private static final String CLI = "io.distfs.cli..";
   private static final String BENCHMARK = "io.distfs.benchmark..";
   private static final String INTEGRATION = "io.distfs.integration..";
@@ -96,4 +97,22 @@ class ModuleDirectionTest {
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage(SERVER, MOUNT, BENCHMARK, INTEGRATION);
+
+  @ArchTest
+  static final ArchRule onlyTheCliSeesBackup =
+      noClasses()
+          .that()
+          .resideOutsideOfPackages(BACKUP, CLI)
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage(BACKUP);
+
+  @ArchTest
+  static final ArchRule backupSeesNoProgram =
+      noClasses()
+          .that()
+          .resideInAPackage(BACKUP)
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage(MOUNT, CLI, BENCHMARK, INTEGRATION);
 }

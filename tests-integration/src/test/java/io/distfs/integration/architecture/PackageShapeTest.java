@@ -23,6 +23,7 @@ class PackageShapeTest {
 
   @ArchTest static final ArchRule packagesOfClientFormNoCircle = noCircle("client");
 
+  @ArchTest static final ArchRule packagesOfBackupFormNoCircle = noCircle("backup");
   @ArchTest static final ArchRule packagesOfMountFormNoCircle = noCircle("mount");
 
   @ArchTest static final ArchRule packagesOfCliFormNoCircle = noCircle("cli");

@@ -81,6 +81,7 @@ class SchedulerHomeTest {
               "io.distfs.rules..",
               "io.distfs.server..",
               "io.distfs.client..",
+              "io.distfs.backup..",
               "io.distfs.mount.adapter..")
           .and(DescribedPredicate.describe("are not exempt", type -> !isExempt(type.getName())));
 
@@ -95,7 +96,7 @@ class SchedulerHomeTest {
   @ArchTest
   static void nothingIsSynchronized(JavaClasses product) throws IOException {
     Pattern keyword = Pattern.compile("(?m)^[^*/\\n]*\\bsynchronized\\b");
-    for (String module : List.of("shared", "rules", "server", "client", "fuse-mount")) {
+    for (String module : List.of("shared", "rules", "server", "client", "backup", "fuse-mount")) {
       Path sources = Checkout.file(module).resolve("src/main/java");
       for (JavaClass type : product.that(SIMULATED)) {
         Path file = sources.resolve(type.getName().replace('.', '/') + ".java");

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 /** A command in a page's {@code console} block, and the lines that the page shows below it. */
 public record ConsoleStep(String command, List<String> output) {
   private static final Pattern BLOCK = Pattern.compile("(?ms)^```console\n(.*?)^```$");
-  private static final Pattern PROMPT = Pattern.compile("(?m)^\\$ ");
+  private static final Pattern PROMPT = Pattern.compile("(?m)^(?:\\$|[a-z]#) ");
   private static final String ELLIPSIS = "…";
 
   /** The steps of all such blocks, in order. */

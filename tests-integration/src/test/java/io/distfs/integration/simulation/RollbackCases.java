@@ -21,6 +21,7 @@ import io.distfs.shared.maintenance.Operation;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.setting.Setting;
 import io.distfs.shared.setting.SnapshotSchedule;
+import io.distfs.shared.store.BackupId;
 import io.distfs.shared.store.ObjectRequest;
 import io.distfs.shared.store.Store;
 import io.distfs.shared.store.StoreCredentials;
@@ -532,5 +533,18 @@ record RollbackCases(StoreRig real) {
     assertThat(real.isBehind()).isFalse();
     assertThat(left).isNotEmpty();
     assertThat(real.objects()).containsAllEntriesOf(left);
+  }
+
+  public void backupScheduleOfAnImageDeletesNothing() {
+    real.schedule(InodeId.ROOT, "daily:1");
+    BackupId _ = real.awaitBackupBeyond(List.of());
+    StoreRig image = rollBack();
+    Map<String, ByteString> before = real.objects();
+
+    image.runFor(DAY);
+    image.runFor(DAY);
+
+    assertThat(image.objects()).isEqualTo(before);
+    assertThat(image.healthCodes()).contains("BACKUP_OVERDUE");
   }
 }

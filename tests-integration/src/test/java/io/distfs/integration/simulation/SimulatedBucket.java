@@ -6,6 +6,7 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.runtime.Scheduler;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -28,8 +29,12 @@ final class SimulatedBucket implements ObjectStore {
   boolean isFull;
   boolean listsBackwards;
   long bytesRead;
+  long reads;
 
-  /** The keys whose reads fail as in an outage. */
+  /** How long a read takes, beside the latency. */
+  Duration readTime = Duration.ZERO;
+
+  /** The keys whose reads and deletions fail as in an outage. */
   final Set<String> failing = new HashSet<>();
 
   /** While it is set, the write of a progress record hangs. */
@@ -41,6 +46,12 @@ final class SimulatedBucket implements ObjectStore {
     Scheduler.current().parkNanos(Scheduler.current().random().nextLong(LATENCY_NANOS_MAX));
     if (!outages.isEmpty()) {
       throw new FsException(outages.getFirst(), "the simulated store is unavailable");
+    }
+  }
+
+  private void requireWorking(String key) {
+    if (failing.contains(key)) {
+      throw new FsException(Errno.EHOSTDOWN, "the simulated store fails for " + key);
     }
   }
 
@@ -62,9 +73,11 @@ final class SimulatedBucket implements ObjectStore {
 
   @Override
   public ByteBuffer get(String key, int offset, int length) {
+    reads++;
     travel();
-    if (failing.contains(key)) {
-      throw new FsException(Errno.EHOSTDOWN, "the simulated store fails for " + key);
+    requireWorking(key);
+    if (length > 1 && readTime.isPositive()) {
+      Cluster.sleep(readTime);
     }
     ByteString object = objects.get(key);
     if (object == null) {
@@ -105,6 +118,7 @@ final class SimulatedBucket implements ObjectStore {
   @Override
   public void delete(String key) {
     travel();
+    requireWorking(key);
     objects.remove(key);
     travel();
   }

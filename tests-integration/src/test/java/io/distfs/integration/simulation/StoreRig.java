@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.client.admin.AdminSession;
 import io.distfs.client.vfs.Vfs;
+import io.distfs.rules.row.BackupTable;
 import io.distfs.rules.row.StoreTable;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.FileName;
@@ -24,7 +25,10 @@ import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Result;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.setting.Setting;
+import io.distfs.shared.setting.SettingText;
 import io.distfs.shared.setting.SettingsOwner;
+import io.distfs.shared.store.BackupId;
+import io.distfs.shared.store.BackupNote;
 import io.distfs.shared.store.ObjectRequest;
 import io.distfs.shared.store.StoreRequest;
 import io.distfs.shared.transport.Identity;
@@ -36,6 +40,7 @@ import io.distfs.shared.wire.ObjectCodec;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -63,12 +68,49 @@ final class StoreRig {
 
   /** With the file "old" in the store. */
   static StoreRig start(Cluster cluster) {
-    cluster.startServers();
-    StoreRig rig = new StoreRig(cluster);
-    rig.commands.achieve(new StoreRequest.Add(STORE));
+    StoreRig rig = startEmpty(cluster);
     rig.set(Setting.CLASS, STORE.id().number());
     rig.upload("old");
     return rig;
+  }
+
+  /** With a store that nothing uses. */
+  static StoreRig startEmpty(Cluster cluster) {
+    cluster.startServers();
+    StoreRig rig = new StoreRig(cluster);
+    rig.commands.achieve(new StoreRequest.Add(STORE));
+    return rig;
+  }
+
+  /** Backs up a directory to the store. */
+  void schedule(InodeId directory, String keep) {
+    commands.achieve(new StoreRequest.ShowKey());
+    commands.achieve(
+        new StoreRequest.Schedule(
+            directory,
+            Map.of(
+                Setting.BACKUP,
+                STORE.id().number(),
+                Setting.BACKUP_KEEP,
+                SettingText.parse(Setting.BACKUP_KEEP, keep))));
+  }
+
+  /** Of all recorded backups, oldest first. */
+  List<BackupNote> backups() {
+    return new BackupTable(cluster.witness.rows()).notes();
+  }
+
+  /** Waits until a complete backup is not among these, and returns it. */
+  BackupId awaitBackupBeyond(Collection<BackupId> known) {
+    return Cluster.await(
+        () ->
+            backups().stream()
+                .filter(BackupNote::isComplete)
+                .map(BackupNote::id)
+                .filter(id -> !known.contains(id))
+                .findAny()
+                .orElse(null),
+        "a backup");
   }
 
   private void awaitServers() {
@@ -157,7 +199,7 @@ final class StoreRig {
         });
   }
 
-  private static byte[] content(String name) {
+  static byte[] content(String name) {
     return Patterns.of(name.hashCode() & 0xFFFE, FILE_BYTES);
   }
 

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.distfs.server.assembly.ServerParts;
 import io.distfs.shared.store.StoreRequest;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -75,5 +77,54 @@ class StoreScrubTest {
     assertThat(rig.run(new StoreRequest.Scrub(ClassChanges.STORE.id(), true)).detail())
         .contains("store fails")
         .doesNotContain("damaged");
+  }
+
+  @Test
+  void aStoreThatRefusesAllReadsOfObjectsIsNotTakenForDamage(SimulatedNetwork network) {
+    StoreRig rig = filled(network);
+    rig.stop();
+    rig.restart(); // so that it has read no object
+    rig.bucket.failing.addAll(rig.objects().keySet());
+
+    assertThat(rig.run(new StoreRequest.Scrub(ClassChanges.STORE.id(), true)).detail())
+        .contains("store fails")
+        .doesNotContain("damaged");
+  }
+
+  @Test
+  void anObjectThatCannotBeDeletedHoldsUpNoOther(SimulatedNetwork network) {
+    StoreRig rig = filled(network);
+    String stuck = firstObject(rig);
+    rig.bucket.failing.add(stuck);
+    rig.remove("old");
+    IntStream.range(1, FILES).forEach(index -> rig.remove("f" + index));
+    Cluster.awaitTrue(() -> rig.queued().size() == FILES, "the queue");
+
+    assertThat(rig.scrub().detail()).contains("store fails");
+    assertThat(rig.queued()).containsExactly(stuck);
+    assertThat(rig.objects().keySet())
+        .filteredOn(key -> key.contains("/data/"))
+        .containsExactly(stuck);
+  }
+
+  @Test
+  void anIdleStoreGetsFewerReadsThanAFreePlanAllows(SimulatedNetwork network) {
+    StoreRig rig = filled(network);
+    rig.bucket.reads = 0;
+
+    Cluster.sleep(Duration.ofMinutes(6));
+
+    assertThat(rig.bucket.reads * 240).isBetween(1L, 2_500L);
+  }
+
+  @Test
+  void aReadThatOutlastsTheGatewaysPatienceDownloadsOnce(SimulatedNetwork network) {
+    StoreRig rig = filled(network);
+    rig.bucket.readTime = Duration.ofSeconds(13);
+    rig.bucket.bytesRead = 0;
+
+    rig.assertReadable("old");
+
+    assertThat(rig.bucket.bytesRead).isLessThan(StoreRig.FILE_BYTES * 11L / 10);
   }
 }

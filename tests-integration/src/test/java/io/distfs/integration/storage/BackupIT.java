@@ -27,7 +27,7 @@ final class BackupIT {
 
   private static final String ODD_TREE =
 """
-mkdir home; cd home
+mkdir home; cd home; (umask 022; mkdir alice; echo notes > alice/notes.txt)
 small plain 30 3000; large big 6M; seq -f plaintext%g 50000 > text; touch empty
 echo x > $'\\xff\\n'; ln -s $'\\xfe/nowhere' symlink; ln -P symlink plain/symlink
 mkfifo fifo; mknod device c 1 3; mkdir -p $(seq -s / 60)
@@ -54,6 +54,7 @@ chattr +i text plain; chattr +a .
       try (Site lost = new Site(folder.resolve("lost"), 1)) {
         lost.run(ODD_TREE);
         follow(page.substring(0, drill), lost, bucket);
+        assertThat(lost.run("cat notes.txt")).isEqualTo("notes\n");
         before = lost.run("cd home; rsync -aHAXS ./ " + folder + "/copy; " + LOOK);
       }
       assertThat(bucket.objects())
@@ -71,7 +72,10 @@ chattr +i text plain; chattr +a .
         assertThat(fresh.run("distfs get home/plain"))
             .contains("zstd")
             .containsPattern("quota +4")
-            .doesNotContainPattern("class .*plain");
+            .containsPattern("class .*plain");
+        assertThat(fresh.run("distfs get home")).doesNotContain("backup");
+        assertThat(fresh.run("rsync -aHAXnci --delete %1$s/copy/ %1$s/rescued".formatted(folder)))
+            .isEmpty();
         assertThat(fresh.run(3, "distfs backup restore " + id + " other --store vault"))
             .contains("--key-file");
         assertThat(fresh.run(3, "distfs backup delete " + id + " --store vault"))
@@ -95,7 +99,12 @@ chattr +i text plain; chattr +a .
               .replace("eu-west-1", bucket.server.access().region())
               .replace("acme-backup", bucket.server.access().bucket());
       // A slow machine adds lines of progress.
-      String output = site.run(command).replaceAll("(?m)^(.* done|.*waiting .*)\n", "");
+      String output = site.run(command).replaceAll("(?m)^(.* done.*|.*waiting .*)\n", "");
+      if (command.contains("backup=")) {
+        Site.await(
+            "the first backup",
+            () -> site.json("backup list --store vault").at("/backups/0/complete").asBoolean());
+      }
       id = ids.matcher(output).results().map(MatchResult::group).findFirst().orElse(id);
       assertThat(
               ids.matcher(output)
@@ -223,10 +232,10 @@ chattr +i text plain; chattr +a .
       site.cluster.killAll(); // the server has cached that object
       site.cluster.startAll();
       site.cluster.awaitLeader();
-      assertThat(site.run(3, "distfs " + CREATE.formatted("a --full")))
-          .contains("cannot read 00000");
-      assertThat(site.json("backup list --store vault").findValuesAsText("complete"))
-          .containsExactly("true", "true", "false");
+      assertThat(site.run(1, "distfs " + CREATE.formatted("a --full"))).contains("left out 00000");
+      assertThat(site.json("backup list --store vault").findValuesAsText("state"))
+          .containsExactly("damaged", "complete", "partial");
+      assertThat(site.healthCodes()).contains("BACKUP_DAMAGED");
     }
   }
 
