@@ -8,18 +8,13 @@ import io.distfs.server.replication.ReplicaReader;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Location;
-import io.distfs.shared.fs.ObjectId;
 import io.distfs.shared.id.BlockId;
-import io.distfs.shared.runtime.Futures;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.store.ClusterKey;
 import io.distfs.shared.store.ObjectLayout;
 import io.distfs.shared.store.Store;
 import java.nio.ByteBuffer;
-import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -29,17 +24,10 @@ public final class StoredBlocks implements ReplicaReader.Stores {
   private static final int CATCH_UP_PAUSES_MAX = 100;
   private static final long CATCH_UP_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  /** After so long the reader may have given up, and will ask again. */
-  private static final long SLOW_NANOS = TimeUnit.SECONDS.toNanos(2);
-
   private final MetadataState state;
   private final CircuitBreaker breaker;
   private final FrameCache cache = new FrameCache();
   private volatile Consumer<BlockId> onDamage = _ -> {};
-
-  private final Map<Range, CompletableFuture<ByteBuffer>> downloads = new ConcurrentHashMap<>();
-
-  private record Range(ObjectId object, int from, int to) {}
 
   private record Target(Store store, ClusterKey key) {}
 
@@ -74,33 +62,14 @@ public final class StoredBlocks implements ReplicaReader.Stores {
   public ByteBuffer read(Location.Stored at, int blockBytes, int offset, int length) {
     int from = offset / FRAME * FRAME;
     int to = Math.min(blockBytes, Math.ceilDiv(offset + length, FRAME) * FRAME);
-    var range = new Range(at.object(), from, to);
-    // A reader that timed out on a slow link repeats its request, and joins the first download.
-    CompletableFuture<ByteBuffer> own = new CompletableFuture<>();
-    CompletableFuture<ByteBuffer> running = downloads.putIfAbsent(range, own);
-    if (running == null) {
-      try {
-        own.complete(frames(at, blockBytes, range, length == blockBytes));
-      } catch (RuntimeException | Error e) {
-        own.completeExceptionally(e);
-      } finally {
-        downloads.remove(range);
-      }
-    }
-    return Futures.join(running == null ? own : running).slice(offset - from, length);
-  }
-
-  /** Whole blocks are mostly read once, so they enter the cache only after a slow download. */
-  private ByteBuffer frames(Location.Stored at, int blockBytes, Range range, boolean isWhole) {
-    ByteBuffer frames = cache.get(range.object, range.from, range.to);
-    if (frames == null) {
-      long beganNanos = Scheduler.current().nanos();
-      frames = fetch(at, blockBytes, range.from, range.to);
-      if (!isWhole || Scheduler.current().nanos() - beganNanos >= SLOW_NANOS) {
-        cache.put(range.object, range.from, frames);
-      }
-    }
-    return frames;
+    return cache
+        .read(
+            at.object(),
+            from,
+            to,
+            length == blockBytes,
+            (first, end) -> fetch(at, blockBytes, first, end))
+        .slice(offset - from, length);
   }
 
   private ByteBuffer fetch(Location.Stored at, int blockBytes, int from, int to) {
