@@ -27,7 +27,7 @@ assemble_tree() { # TREE ARCHITECTURE
   install -Dm 644 "$root/packaging/needrestart.conf" "$tree/etc/needrestart/conf.d/distfs.conf"
   install -Dm 644 "$root/bin/completion/distfs.bash" "$tree/share/bash-completion/completions/distfs"
   install -Dm 644 "$root/bin/completion/_distfs" "$tree/share/zsh/site-functions/_distfs"
-  cp -r "$root"/{packaging/copyright,packaging/EPL-2.0,README.md,CONTRIBUTING.md,LICENSE,docs} \
+  cp -r "$root"/{packaging/copyright,packaging/EPL-2.0,README.md,CHANGELOG.md,CONTRIBUTING.md,LICENSE,docs} \
     /usr/share/common-licenses/Apache-2.0 "$tree/share/doc/distfs/"
 }
 

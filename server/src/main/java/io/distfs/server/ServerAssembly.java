@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * A whole server, as {@link ServerWiring} puts it together. Closed in the reverse order; {@link
  * #close} is to be called once.
  *
- * <p>What its parts take of memory is summed up in {@code docs/operations/deploy.md}.
+ * <p>What its parts take of memory is summed up in {@code docs/operations/sizing.md}.
  */
 public final class ServerAssembly implements AutoCloseable {
 

@@ -120,7 +120,7 @@ public final class RollbackGuard {
         Errno.EPROTO,
         evidence
             + ". No block was changed. Put the newest data directory back, or give up the newer"
-            + " changes with 'distfs-server recover --as-new-cluster': see docs/operations/backup.md",
+            + " changes with 'distfs-server recover --as-new-cluster': see docs/operations/recovery.md",
         MetadataDamage.outdated(evidence));
   }
 
@@ -206,7 +206,7 @@ public final class RollbackGuard {
       throw new FsException(
           Errno.ENXIO,
           "it was used with newer metadata, so the data directory was rolled back; restart the"
-              + " server, and see docs/operations/backup.md");
+              + " server, and see docs/operations/recovery.md");
     }
     return mark;
   }

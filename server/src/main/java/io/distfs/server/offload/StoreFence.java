@@ -144,7 +144,7 @@ final class StoreFence {
       String evidence = listed.evidence(own, verified);
       if (evidence != null && cause() == null) {
         rollback = new Rollback(evidence, own.stamp());
-        LOG.error("{}; see CLUSTER_BEHIND_STORE in docs/operations/monitoring.md", cause());
+        LOG.error("{}; see CLUSTER_BEHIND_STORE in docs/reference/health-codes.md", cause());
       }
     }
     if (cause() == null && listed.newest() != null) {

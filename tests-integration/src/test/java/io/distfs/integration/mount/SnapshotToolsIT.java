@@ -64,22 +64,40 @@ final class SnapshotToolsIT {
 
   @Test
   void backupPageWorksAsWritten() throws IOException {
-    String page =
-        Files.readString(Checkout.file("docs/operations/backup.md"))
-            .replace("/mnt/distfs", mount.point().toString())
-            .replace("/backup/", folder + "/");
-    List<String> steps =
-        Pattern.compile("```sh\n(.*?)```", Pattern.DOTALL)
-            .matcher(page)
-            .results()
-            .map(block -> block.group(1))
-            .toList();
+    List<String> steps = commands("docs/guide/backup.md", "## Copy with rsync");
     assertThat(steps).hasSize(4);
     bash("mkdir home; (cd home; populate; touch '#draft#')\n" + steps.get(0));
     bash("(cd home; change; touch '#draft#'  $'not-utf8-\\xff')\n" + steps.get(1));
     assertThat(bash(steps.get(2))).isEmpty();
     bash(steps.get(3));
     bash("same home restored");
+  }
+
+  @Test
+  void importPageWorksAsWritten() throws IOException {
+    List<String> steps =
+        commands("docs/guide/import.md", "## Copy").stream()
+            .map(step -> step.replace(mount.point() + "/home", "imported"))
+            .toList();
+    assertThat(steps).hasSize(4);
+    bash("mkdir \"$scratch/old\"; (cd \"$scratch/old\"; populate)\n" + steps.get(0) + steps.get(1));
+    bash("(cd \"$scratch/old\"; mv old new; rm was-file; echo more >>small)\n" + steps.get(2));
+    assertThat(bash(steps.get(3))).isEmpty();
+    assertThat(bash("distfs get imported/d compression")).contains("zstd");
+  }
+
+  /** The shell blocks of a page from a heading on, with this test's paths. */
+  private static List<String> commands(String page, String heading) throws IOException {
+    String text =
+        Files.readString(Checkout.file(page))
+            .replace("/mnt/distfs", mount.point().toString())
+            .replace("/srv/home", folder + "/old")
+            .replace("/backup/", folder + "/");
+    return Pattern.compile("```sh\n(.*?)```", Pattern.DOTALL)
+        .matcher(text.substring(text.indexOf(heading)))
+        .results()
+        .map(block -> block.group(1))
+        .toList();
   }
 
   @Test

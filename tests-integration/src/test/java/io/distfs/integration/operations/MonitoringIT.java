@@ -105,7 +105,7 @@ final class MonitoringIT {
       assertThat(SHIPPED.resolve("alerts.yml"))
           .content()
           .containsIgnoringCase("alert: Distfs" + code.name().replace("_", ""));
-      assertThat(Checkout.file("docs/operations/monitoring.md")).content().contains("### " + code);
+      assertThat(Checkout.file("docs/reference/health-codes.md")).content().contains("## " + code);
     }
   }
 

@@ -145,7 +145,7 @@ class PackageIT {
   void manualIsInstalledUnderTheNamesThatMessagesCite() {
     assertThat(
             Shell.bash(
-                "cd '%s'; for each in README.md CONTRIBUTING.md LICENSE docs conf/monitoring; do diff -r $each '%s'/${each#conf/}; done"
+                "cd '%s'; for each in README.md CHANGELOG.md CONTRIBUTING.md LICENSE docs conf/monitoring; do diff -r $each '%s'/${each#conf/}; done"
                     .formatted(Checkout.file(""), root.resolve("usr/share/doc/distfs"))))
         .isEmpty();
   }

@@ -66,7 +66,8 @@ chattr +i text plain; chattr +a .
                       .contains("plain"));
       try (Site fresh = new Site(folder.resolve("fresh"), 1)) {
         fresh.run("setfacl -d -m u:9:rwx .; chattr +d .; distfs set . quota=1MiB");
-        String id = follow(page.substring(drill), fresh, bucket);
+        String id =
+            follow(page.substring(drill, page.indexOf("## Copy with rsync")), fresh, bucket);
         assertThat(fresh.run("rsync -aHAXnci --delete " + folder + "/copy/ home")).isEmpty();
         assertThat(fresh.run("cd home; " + LOOK)).isEqualTo(before);
         assertThat(fresh.run("distfs get home/plain"))
