@@ -70,6 +70,7 @@
     <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
+    <lucene.version>10.3.2</lucene.version>
     <archunit.version>1.4.2</archunit.version>
     <google-java-format.version>1.36.1</google-java-format.version>
 
@@ -392,6 +393,11 @@
         <groupId>org.awaitility</groupId>
         <artifactId>awaitility</artifactId>
         <version>${awaitility.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.lucene</groupId>
+        <artifactId>lucene-core</artifactId>
+        <version>${lucene.version}</version>
       </dependency>
       <dependency>
         <groupId>com.tngtech.archunit</groupId>

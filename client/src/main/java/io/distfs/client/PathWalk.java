@@ -1,16 +1,14 @@
 package io.distfs.client;
 
+import io.distfs.client.path.PathResolver;
 import io.distfs.client.vfs.Vfs;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
+import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.FileName;
-import io.distfs.shared.fs.FileType;
 import io.distfs.shared.id.InodeId;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayDeque;
 import java.util.Arrays;
-import java.util.Deque;
 import java.util.List;
 
 /** From paths to inodes, as path_resolution(7) has it. Thread-safe. */
@@ -24,13 +22,10 @@ final class PathWalk {
   /** O_WRONLY, O_CREAT, O_EXCL. */
   static final int CREATE_NEW = 1 | 0100 | 0200;
 
-  /** MAXSYMLINKS of the kernel. */
-  private static final int LINKS_MAX = 40;
-
-  private final Vfs vfs;
+  private final PathResolver resolver;
 
   PathWalk(Vfs vfs) {
-    this.vfs = vfs;
+    resolver = new PathResolver(vfs, PathResolver.AbsoluteLinks.REFUSED, _ -> {});
   }
 
   /** Where a name is, or is to be: its directory exists. */
@@ -48,38 +43,7 @@ final class PathWalk {
    *     another place on each machine
    */
   Attributes resolve(String path) {
-    return resolve(names(path));
-  }
-
-  private Attributes resolve(List<String> names) {
-    Deque<String> left = new ArrayDeque<>(names);
-    Attributes here = vfs.getAttributes(vfs.root());
-    int links = 0;
-    while (!left.isEmpty()) {
-      String name = left.removeFirst();
-      if (name.equals("..")) {
-        here = vfs.parentOf(here.inode());
-      } else if (!name.equals(".")) {
-        Attributes next = vfs.lookup(here.inode(), FileName.of(name));
-        if (FileType.ofMode(next.mode()) != FileType.SYMLINK) {
-          here = next;
-        } else if (++links > LINKS_MAX) {
-          throw new FsException(Errno.ELOOP, "too many symbolic links, the last is " + name);
-        } else {
-          targetOf(name, next.inode()).reversed().forEach(left::addFirst);
-        }
-      }
-    }
-    return here;
-  }
-
-  private List<String> targetOf(String name, InodeId link) {
-    String target = new String(vfs.readLink(link).toByteArray(), StandardCharsets.UTF_8);
-    if (target.startsWith("/")) {
-      throw new FsException(
-          Errno.EXDEV, "the symbolic link " + name + " leads out of the filesystem, to " + target);
-    }
-    return names(target);
+    return resolver.resolve(ByteString.of(path), true).existing();
   }
 
   /** The directory of a path's last name, which itself is not looked at. EINVAL for the top. */
@@ -88,7 +52,7 @@ final class PathWalk {
     if (names.isEmpty()) {
       throw new FsException(Errno.EINVAL, "the root directory has no name");
     }
-    Attributes parent = resolve(names.subList(0, names.size() - 1));
+    Attributes parent = resolve(String.join("/", names.subList(0, names.size() - 1)));
     return new Place(parent.inode(), FileName.of(names.getLast()));
   }
 }

@@ -1,11 +1,11 @@
 package io.distfs.cli.command;
 
-import io.distfs.cli.place.AccountNames;
 import io.distfs.cli.place.MountServices;
 import io.distfs.cli.place.MountedDirectory;
 import io.distfs.cli.view.QuotaView;
 import io.distfs.cli.view.SnapshotView;
 import io.distfs.client.admin.AdminSession;
+import io.distfs.client.machine.AccountNames;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.InodeId;

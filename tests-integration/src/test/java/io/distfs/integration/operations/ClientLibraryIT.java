@@ -70,7 +70,7 @@ class ClientLibraryIT {
               "$JAVA_HOME/bin/java" -cp "$(cat classpath)" Example.java
               """
                   .formatted(folder, Checkout.file("")));
-      assertThat(said).contains("all is well\n[today.txt]\n");
+      assertThat(said).contains("/reports/today.txt: all is well\n");
     }
   }
 

@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.integration.harness.Checkout;
 import io.distfs.integration.harness.JoinedCluster;
+import io.distfs.integration.harness.Shell;
 import io.distfs.integration.harness.TestHosts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -204,5 +207,47 @@ final class ScopedMountsIT {
     mkdir other
     fails 32 'distfs keys remove' distfs-mount -f --servers $server -o "key=$key" --token-file bob.token other
     """);
+  }
+
+  @Test
+  void aJavaProgramEnrolsByATokenAndExitsWithoutClosing() throws IOException {
+    onServer("mkdir -p home/carol; echo given > home/carol/in");
+    Path program =
+        Files.writeString(
+            folder.resolve("Program.java"),
+            """
+        import java.net.URI;
+        import java.nio.file.*;
+        import java.util.Map;
+
+        class Program {
+          public static void main(String[] words) throws Exception {
+            var keys = Map.of("key-file", words[1], "token", Files.readString(Path.of(words[2])));
+            FileSystem files = FileSystems.newFileSystem(URI.create("distfs://" + words[0]), keys);
+            Files.newOutputStream(files.getPath("/out")).write(Files.readAllBytes(files.getPath("/../in")));
+          }
+        }
+        """);
+    List<String> java =
+        List.of(
+            System.getProperty("java.home") + "/bin/java",
+            "-cp",
+            Checkout.file("target/distfs/lib") + "/*",
+            program.toString(),
+            server.host().address(),
+            folder.resolve("carol.p12").toString());
+    Function<Path, Shell.Output> withToken =
+        token ->
+            Shell.run(
+                Shell.LIMIT,
+                hosts
+                    .host(BOB)
+                    .command(Stream.concat(java.stream(), Stream.of(token.toString())).toList()));
+
+    Shell.Output first = withToken.apply(token("carol", "--path", "/home/carol"));
+    assertThat(first.status()).as(first::text).isZero();
+    assertThat(whole.resolve("home/carol/out")).hasContent("given");
+    assertThat(withToken.apply(token("carol-too", "--path", "/home")).text())
+        .contains("AccessDeniedException");
   }
 }

@@ -2,6 +2,7 @@ package io.distfs.integration.syscall;
 
 import java.lang.foreign.MemorySegment;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,16 @@ public record User(int uid, int gid, List<Integer> groups) {
       } else {
         ACTING.set(before);
       }
+    }
+  }
+
+  /** Runs the body with this user's ids throughout, for calls that the JDK makes. */
+  public <T> T impersonate(Supplier<T> body) {
+    begin();
+    try {
+      return body.get();
+    } finally {
+      end();
     }
   }
 

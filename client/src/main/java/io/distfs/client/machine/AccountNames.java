@@ -1,4 +1,4 @@
-package io.distfs.cli.place;
+package io.distfs.client.machine;
 
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
