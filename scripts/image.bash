@@ -29,7 +29,21 @@ make_base() ( # DIRECTORY
   tar --remove-files -cf base.tar manifest.json config.json layer.tar
 )
 
-make_image() { # TREE BASE ARCHIVE
+# The first part must be a host, or the image would go to Docker Hub.
+is_reference() {
+  [[ $1 =~ ^([a-zA-Z0-9.-]+(:[0-9]+)?)(/[a-z0-9][a-z0-9._-]*)+(:[a-zA-Z0-9_][a-zA-Z0-9._-]{0,127})?$ ]] &&
+    [[ ${BASH_REMATCH[1]} == *[.:]* || ${BASH_REMATCH[1]} == localhost ]]
+}
+
+# Prints a tag that differs between builds of different sources. Nodes do not pull a tag that they have.
+image_tag() { # PACKAGE_VERSION
+  local changes=''
+  [[ ! -e $root/.git ]] || changes=$(git "--git-dir=$root/.git" "--work-tree=$root" diff --binary HEAD)
+  printf '%s%s\n' "${1/+/-}" "${changes:+-$(sha256sum <<<"$changes" | cut -c 1-8)}"
+}
+
+# Sets `jib` to the command that builds this image.
+make_image() { # TREE BASE REFERENCE ARCHIVE
   local base=$2 directory=$work/image
   local log=$directory/build.log
   local -a jars
@@ -40,14 +54,33 @@ make_image() { # TREE BASE ARCHIVE
     make_base "$directory" &>"$log" || image_failed mmdebstrap "$log"
     base=tar://$directory/base.tar
   fi
-  say "Making the image"
+  say "Making the image $3"
   jars=("$1"/lib/*.jar)
   ensure_maven
-  mvn -B -f "$root/packaging/image/pom.xml" jib:buildTar "-Dimage.work=$directory" "-Dimage.tree=$1" \
-    "-Dimage.base=$base" "-Dimage.tag=$(product_version)" "-Dimage.architecture=$architecture" \
-    "-Dimage.time=$(date -u -r "${jars[0]}" +%FT%TZ)" \
-    -Djib.disableUpdateChecks=true -Djib.useOnlyProjectCache=true &>"$log" || image_failed Jib "$log"
-  mv "$directory/jib-image.tar" "$3"
+  jib=(mvn -B -f "$root/packaging/image/pom.xml" "-Dimage.work=$directory" "-Dimage.tree=$1"
+    "-Dimage.base=$base" "-Dimage.reference=$3" "-Dimage.architecture=$architecture"
+    "-Dimage.time=$(date -u -r "${jars[0]}" +%FT%TZ)"
+    -Djib.disableUpdateChecks=true -Djib.useOnlyProjectCache=true)
+  # As Docker does, it lets a registry on this machine do without TLS.
+  [[ ! $3 =~ ^(localhost|127\.0\.0\.1)[:/] || $base != tar://* ]] || jib+=(-Djib.allowInsecureRegistries=true)
+  "${jib[@]}" jib:buildTar &>"$log" || image_failed Jib "$log"
+  mv "$directory/jib-image.tar" "$4"
+}
+
+push_image() {
+  local log=$work/image/push.log
+  say "Pushing the image"
+  "${jib[@]}" jib:build &>"$log" || image_failed "The push" "$log"
+}
+
+# The chart, with this build's image as its default.
+make_chart() { # PACKAGE_VERSION REFERENCE ARCHIVE
+  local chart=$work/chart/distfs
+  mkdir -p "$work/chart"
+  cp -r "$root/packaging/helm/distfs" "$chart"
+  sed -i "s|^version: .*|version: $1|; s|^appVersion: .*|appVersion: \"${2##*:}\"|" "$chart/Chart.yaml"
+  sed -i "s|^  repository: .*|  repository: ${2%:*}|; s|^  architecture: .*|  architecture: $architecture|" "$chart/values.yaml"
+  tar -C "$work/chart" --owner=0 --group=0 --numeric-owner -czf "$3" distfs
 }
 
 image_failed() { # PROGRAM LOG

@@ -27,7 +27,7 @@
             </platforms>
           </from>
           <to>
-            <image>localhost/distfs:${image.tag}</image>
+            <image>${image.reference}</image>
           </to>
           <container>
             <format>OCI</format>

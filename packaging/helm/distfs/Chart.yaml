@@ -3,3 +3,5 @@ name: distfs
 description: DistFS servers and the CSI driver for ReadWriteMany volumes
 version: 0.4.0
 appVersion: 0.4.0
+# For minReadySeconds of a StatefulSet, maxSurge of a DaemonSet, and the snapshotter.
+kubeVersion: ">=1.25.0-0"

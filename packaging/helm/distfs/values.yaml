@@ -1,8 +1,10 @@
 image:
-  # Required. No image is published: build one with ./package --image.
+  # No image is published. ./package --image builds one, and an archive of this chart that names it.
   repository: ""
-  # Default: the chart's appVersion.
+  # Default: the chart's appVersion, which in the archive from ./package is the tag of that build.
   tag: ""
+  # amd64 or arm64 keeps all pods on such nodes. The archive from ./package sets it.
+  architecture: ""
   pullPolicy: IfNotPresent
   # Such as [{name: registry-login}].
   pullSecrets: []
@@ -10,7 +12,8 @@ image:
 # The directory of the filesystem that holds the volumes. It cannot change while nodes have it mounted.
 root: /kubernetes
 
-# File has kubelet give all files of a volume to a pod's fsGroup, at each start of such a pod.
+# File has kubelet give all files of a volume to a pod's fsGroup, at each start of such a pod
+# unless it has fsGroupChangePolicy: OnRootMismatch.
 fsGroupPolicy: None
 
 # Set both to use an existing cluster; the chart then runs no servers.
@@ -27,12 +30,21 @@ servers:
   replicas: 3
   # Of each server's claim, which must be ext4 or XFS. Default: the cluster's default class.
   storageClass: ""
+  # The manual says how to raise it.
   size: 100Gi
   # dns, or podIP where there is no cluster DNS. With podIP, never restart a majority at once.
   address: dns
   clusterDomain: cluster.local
   # false lets servers share a node, whose loss may then take all replicas of a block.
   onePerNode: true
+  # The servers are spread over the values of this label of nodes, and a new server takes its failure domain from it.
+  zoneLabel: topology.kubernetes.io/zone
+  # DoNotSchedule leaves a pod pending rather than put it into a zone that has more servers than another.
+  zoneSpread: ScheduleAnyway
+  # An existing Secret whose entry "token" protects port 8400. Set it for helm template, which cannot keep a random one.
+  httpTokenSecret: ""
+  # Added to DISTFS_JAVA_OPTS.
+  javaOptions: ""
   # true starts the pods without a server in them, for distfs-server recover and restore.
   maintenance: false
   priorityClassName: system-cluster-critical
@@ -52,11 +64,17 @@ nodes:
   priorityClassName: system-node-critical
   nodeSelector: {kubernetes.io/os: linux}
   tolerations: [{operator: Exists}]
+  pluginResources:
+    requests: {cpu: 10m, memory: 128Mi}
+  keeperResources:
+    requests: {cpu: 10m, memory: 96Mi}
 
 mount:
   # Further keys of mount.yaml.
   config: {}
-  # A node runs two mount pods during an upgrade.
+  # Added to DISTFS_JAVA_OPTS.
+  javaOptions: ""
+  # A node runs two mount pods during an upgrade. With full caches, each uses about twice this request.
   # The key `memory` defaults to the request or a quarter of the limit, whichever is more, and at least 1Gi.
   resources:
     requests: {cpu: 100m, memory: 512Mi}
@@ -64,11 +82,22 @@ mount:
 controller:
   nodeSelector: {}
   tolerations: []
+  # Such as system-cluster-critical.
+  priorityClassName: ""
+  resources:
+    requests: {cpu: 10m, memory: 192Mi}
+  # true runs the snapshotter for a VolumeSnapshotClass of your own. snapshotClass.create implies it.
+  snapshots: false
   # Images; an empty one leaves that sidecar out.
   sidecars:
-    provisioner: registry.k8s.io/sig-storage/csi-provisioner:v5.3.0
-    resizer: registry.k8s.io/sig-storage/csi-resizer:v1.14.0
-    snapshotter: registry.k8s.io/sig-storage/csi-snapshotter:v8.3.0
+    provisioner: registry.k8s.io/sig-storage/csi-provisioner:v6.3.0
+    resizer: registry.k8s.io/sig-storage/csi-resizer:v2.2.1
+    snapshotter: registry.k8s.io/sig-storage/csi-snapshotter:v8.6.0
+  # Further arguments by sidecar, such as {provisioner: [--worker-threads=10]}.
+  sidecarArgs: {}
+  # Of each sidecar.
+  sidecarResources:
+    requests: {cpu: 10m, memory: 32Mi}
 
 storageClass:
   create: true
@@ -76,9 +105,14 @@ storageClass:
   reclaimPolicy: Delete
   # Quote the values, such as mode: "0770". To change them, delete the class first; its volumes stay.
   parameters: {}
+  labels: {}
+  # Such as {storageclass.kubernetes.io/is-default-class: "true"}.
+  annotations: {}
 
 # Needs the VolumeSnapshot CRDs and the snapshot controller in the cluster.
 snapshotClass:
   create: false
   name: distfs
   deletionPolicy: Delete
+  labels: {}
+  annotations: {}

@@ -19,7 +19,11 @@ terminationMessagePolicy: FallbackToLogsOnError
 {{/* Takes (list $ VALUES), the values with the pod's nodeSelector and tolerations. */}}
 {{- define "distfs.pod" -}}
 imagePullSecrets: {{ toJson (first .).Values.image.pullSecrets }}
-nodeSelector: {{ toJson (last .).nodeSelector }}
+{{- $selector := (last .).nodeSelector | default dict | deepCopy }}
+{{- with (first .).Values.image.architecture }}
+{{- $selector = merge $selector (dict "kubernetes.io/arch" .) }}
+{{- end }}
+nodeSelector: {{ toJson $selector }}
 tolerations: {{ toJson (last .).tolerations }}
 enableServiceLinks: false
 {{- end }}
@@ -28,6 +32,26 @@ enableServiceLinks: false
 {{ include "distfs.pod" (list . .Values.nodes) }}
 priorityClassName: {{ .Values.nodes.priorityClassName | quote }}
 automountServiceAccountToken: false
+{{- end }}
+
+{{/* Takes the values of a class. */}}
+{{- define "distfs.classMetadata" -}}
+name: {{ .name | quote }}
+{{- with .labels }}
+labels: {{ toJson . }}
+{{- end }}
+{{- with .annotations }}
+annotations: {{ toJson . }}
+{{- end }}
+{{- end }}
+
+{{/* For a plugin with --ready-file=/tmp/ready. */}}
+{{- define "distfs.readyFile" -}}
+readinessProbe:
+  exec:
+    command: [test, -e, /tmp/ready]
+  periodSeconds: 5
+  timeoutSeconds: 5
 {{- end }}
 
 {{/* The Secret of a client, by (list . "cluster") or (list . "nodes"). */}}

@@ -12,7 +12,7 @@ spec:
 apiVersion: storage.k8s.io/v1
 kind: StorageClass
 metadata:
-  name: {{ .Values.storageClass.name | quote }}
+  {{- include "distfs.classMetadata" .Values.storageClass | nindent 2 }}
 provisioner: csi.distfs.io
 allowVolumeExpansion: true
 reclaimPolicy: {{ .Values.storageClass.reclaimPolicy }}
@@ -26,7 +26,7 @@ parameters: {{ toJson . }}
 apiVersion: snapshot.storage.k8s.io/v1
 kind: VolumeSnapshotClass
 metadata:
-  name: {{ .Values.snapshotClass.name | quote }}
+  {{- include "distfs.classMetadata" .Values.snapshotClass | nindent 2 }}
 driver: csi.distfs.io
 deletionPolicy: {{ .Values.snapshotClass.deletionPolicy }}
 {{- end }}

@@ -14,6 +14,7 @@ spec:
     spec:
       {{- include "distfs.pod" (list . .Values.controller) | nindent 6 }}
       serviceAccountName: {{ .Release.Name }}-controller
+      priorityClassName: {{ .Values.controller.priorityClassName | default "" | quote }}
       securityContext: {runAsUser: 0}
       containers:
         - name: controller
@@ -28,19 +29,25 @@ spec:
             - --servers=$(SERVERS)
             - --key=/etc/distfs/key.p12
             - --root={{ .Values.root }}
+            - --ready-file=/tmp/ready
+          {{- include "distfs.readyFile" . | nindent 10 }}
           securityContext: &unprivileged
             allowPrivilegeEscalation: false
             capabilities: {drop: [ALL]}
-          resources:
-            requests: {cpu: 10m, memory: 192Mi}
+          resources: {{ toJson .Values.controller.resources }}
           volumeMounts:
             - {name: socket, mountPath: /csi}
             - {name: keys, mountPath: /keys}
+        {{- /* The driver expands volumes in use, so the resizer need not watch all pods. */}}
+        {{- $own := dict "provisioner" (list "--extra-create-metadata") "resizer" (list "--handle-volume-inuse-error=false") }}
         {{- range $name, $image := .Values.controller.sidecars }}
-        {{- if and $image (or (ne $name "snapshotter") $.Values.snapshotClass.create) }}
+        {{- if and $image (or (ne $name "snapshotter") $.Values.controller.snapshots $.Values.snapshotClass.create) }}
         - name: {{ $name }}
           image: {{ $image | quote }}
-          args: [--csi-address=/csi/csi.sock, --timeout=60s, --leader-election]
+          {{- /* A clone goes on after the timeout, and only a retry finds it complete. */}}
+          {{- $common := list "--csi-address=/csi/csi.sock" "--timeout=60s" "--retry-interval-max=30s" "--leader-election" }}
+          args: {{ concat $common (dig $name list $own) (dig $name list ($.Values.controller.sidecarArgs | default dict)) | toJson }}
+          resources: {{ toJson $.Values.controller.sidecarResources }}
           securityContext: *unprivileged
           volumeMounts:
             - {name: socket, mountPath: /csi}

@@ -6,7 +6,7 @@ kind: DaemonSet
 metadata:
   {{- include "distfs.metadata" (list . "mount") | nindent 2 }}
 spec:
-  # The new pod takes the mount over from the old one, which serves on if that fails.
+  # The new pod takes the mount over from the old one, which keeps running if that fails.
   updateStrategy:
     rollingUpdate: {maxSurge: 1, maxUnavailable: 0}
   selector:
@@ -34,10 +34,11 @@ spec:
             - |
               [[ ${SCOPE:-$ROOT} == "$ROOT" ]] || { echo "waiting for a key that is scoped to $ROOT, not $SCOPE" >&2; exit 1; }
               install -m 600 /keys/* /etc/distfs/
-              exec "$@" ${SCOPE:+-osubdir=/}
+              DISTFS_JAVA_OPTS="$DISTFS_JAVA_OPTS $JAVA_OPTIONS" exec "$@" ${SCOPE:+-osubdir=/}
             - --
           env:
             {{- include "distfs.clientEnv" (list . "nodes") | nindent 12 }}
+            - {name: JAVA_OPTIONS, value: {{ .Values.mount.javaOptions | default "" | quote }}}
             - {name: ROOT, value: {{ quote .Values.root }}}
             {{- if .Values.external.nodeKeySecret }}
             - {name: SCOPE, value: {{ quote .Values.root }}}

@@ -22,13 +22,14 @@ spec:
             - --registration-dir={{ $kubelet }}/plugins_registry
             - --node-id=$(NODE)
             - --mount={{ $state }}/root
+            - --ready-file=/tmp/ready
           env:
             - name: NODE
               valueFrom:
                 fieldRef: {fieldPath: spec.nodeName}
           securityContext: {privileged: true}
-          resources:
-            requests: {cpu: 10m, memory: 128Mi}
+          {{- include "distfs.readyFile" . | nindent 10 }}
+          resources: {{ toJson .Values.nodes.pluginResources }}
           volumeMounts:
             - {name: pods, mountPath: {{ $kubelet }}/pods, mountPropagation: Bidirectional}
             - {name: socket, mountPath: {{ $kubelet }}/plugins/csi.distfs.io}

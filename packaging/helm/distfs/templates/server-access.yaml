@@ -8,6 +8,7 @@ metadata:
   annotations: {helm.sh/resource-policy: keep}
 ---
 {{- end }}
+{{- if not .Values.servers.httpTokenSecret }}
 apiVersion: v1
 kind: Secret
 metadata:
@@ -16,6 +17,7 @@ data:
   {{- $present := lookup "v1" "Secret" .Release.Namespace (printf "%s-http" .Release.Name) }}
   token: {{ dig "data" "token" (randAlphaNum 32 | b64enc) $present }}
 ---
+{{- end }}
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -35,4 +37,22 @@ metadata:
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ .Release.Name }}-server}
 subjects:
   - {kind: ServiceAccount, name: {{ .Release.Name }}-server, namespace: {{ .Release.Namespace | quote }}}
+{{- if .Values.servers.zoneLabel }}
+---
+# A server reads the zone of its node.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: {{ .Release.Name }}-server
+rules:
+  - {apiGroups: [""], resources: [nodes], verbs: [get]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: {{ .Release.Name }}-server
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: {{ .Release.Name }}-server}
+subjects:
+  - {kind: ServiceAccount, name: {{ .Release.Name }}-server, namespace: {{ .Release.Namespace | quote }}}
+{{- end }}
 {{- end }}

@@ -52,14 +52,26 @@ spec:
               labelSelector:
                 matchLabels: {{ include "distfs.labels" (list . "server") }}
       {{- end }}
+      {{- with $servers.zoneLabel }}
+      topologySpreadConstraints:
+        - topologyKey: {{ quote . }}
+          maxSkew: 1
+          whenUnsatisfiable: {{ $servers.zoneSpread }}
+          labelSelector:
+            matchLabels: {{ include "distfs.labels" (list $ "server") }}
+      {{- end }}
       containers:
         - name: server
           {{- include "distfs.image" . | nindent 10 }}
-          command: [bash, -ec, 'printenv CONFIG >/etc/distfs/server.yaml; exec "$@"', --]
+          command: [bash, -ec, 'printenv CONFIG >/etc/distfs/server.yaml; DISTFS_JAVA_OPTS="$DISTFS_JAVA_OPTS $JAVA_OPTIONS" exec "$@"', --]
           env:
             - name: POD
               valueFrom:
                 fieldRef: {fieldPath: metadata.name}
+            - name: NODE
+              valueFrom:
+                fieldRef: {fieldPath: spec.nodeName}
+            - {name: JAVA_OPTIONS, value: {{ $servers.javaOptions | default "" | quote }}}
             - name: DISTFS_MEMORY_REQUEST
               valueFrom:
                 resourceFieldRef: {resource: requests.memory}
@@ -83,6 +95,9 @@ spec:
             - --node-secret={{ .Release.Name }}-nodes
             - {{ printf "--root=%s" .Values.root | quote }}
             - --founders={{ min 3 $servers.replicas }}
+            {{- if and $servers.zoneLabel (not (hasKey $servers.config "domain")) }}
+            - {{ printf "--domain-label=%s" $servers.zoneLabel | quote }}
+            {{- end }}
           # 15 minutes: a join waits up to 10 for the other servers.
           startupProbe:
             httpGet: {path: /healthz, port: http}
@@ -106,7 +121,7 @@ spec:
             - {name: http, mountPath: /http}
       volumes:
         - name: http
-          secret: {secretName: {{ .Release.Name }}-http, defaultMode: 256}
+          secret: {secretName: {{ $servers.httpTokenSecret | default (printf "%s-http" .Release.Name) | quote }}, defaultMode: 256}
   volumeClaimTemplates:
     - metadata: {name: data}
       spec:

@@ -2,7 +2,7 @@
 # Steps of KubernetesIT. Sourced on the node of scripts/one-node-kubernetes, in the checkout.
 set -Eeuo pipefail
 
-CHART=packaging/helm/distfs
+: "${CHART:?}"
 
 diagnose() {
   echo "failed: $1"
@@ -79,6 +79,31 @@ start_pod() { # NAME
   sed -n '/^```yaml/,/^```$/p' docs/guide/kubernetes.md |
     sed "1d; \$d; s|busybox|localhost/busybox:local|; s|name: example|name: $1|" | kubectl apply -f -
   kubectl wait --for=condition=Ready "pod/$1" --timeout=5m
+}
+
+# SeaweedFS on the node, with the bucket "backups". It ends with the cluster.
+start_bucket() { # PROGRAMS
+  mkdir /var/lib/bucket
+  echo '{"identities": [{"name": "test", "actions": ["Admin", "Read", "Write", "List"],
+    "credentials": [{"accessKey": "access", "secretKey": "secret"}]}]}' >/var/lib/bucket/s3.json
+  # Its sockets go into /tmp, which the node shares with the host.
+  # shellcheck disable=SC2016 # for the inner shell
+  env -C /var/lib/bucket setsid -f unshare -m sh -c 'mount -t tmpfs tmpfs /tmp && exec "$@"' - "$1/weed" server -dir=. \
+    -ip=10.99.0.1 -ip.bind=10.99.0.1 -master.telemetry=false -master.peers=none -master.volumeSizeLimitMB=256 \
+    -volume.port=9340 -volume.max=16 -volume.minFreeSpace=0 -s3 -s3.config=s3.json -s3.port.iceberg=0 \
+    </dev/null &>/var/log/weed.log
+  await curl -fm 5 --noproxy '*' -X POST http://10.99.0.1:8888/buckets/backups/
+}
+
+add_store() { # OPTION...
+  printf 'access-key: access\nsecret-key: secret\n' | kubectl exec -i distfs-server-0 -- tee /tmp/s3.yaml >/dev/null
+  await kubectl exec distfs-server-0 -- distfs stores add vault --endpoint http://10.99.0.1:8333 --region us-east-1 \
+    --bucket backups --credentials-file /tmp/s3.yaml "$@"
+}
+
+# The loop of the manual.
+restore_volumes() { # ID
+  eval "id=$1; $(sed -n '/^ *for volume in/,/^ *done$/p' docs/guide/kubernetes.md)"
 }
 
 intact() { timeout 300 kubectl exec "$1" -- sh -c 'seq 500000 | cmp - /data/kept'; }

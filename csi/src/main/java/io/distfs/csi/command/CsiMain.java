@@ -4,12 +4,15 @@ import io.distfs.client.admin.AdminSession;
 import io.distfs.client.machine.Machine;
 import io.distfs.csi.controller.ControllerAssembly;
 import io.distfs.csi.controller.ControllerService;
+import io.distfs.csi.controller.VolumeListing;
 import io.distfs.csi.node.NodeMount;
 import io.distfs.csi.node.NodeService;
 import io.distfs.csi.node.RegistrationService;
 import io.distfs.csi.rpc.Endpoint;
 import io.distfs.csi.rpc.IdentityService;
+import io.distfs.csi.rpc.ReadyFile;
 import io.distfs.csi.server.NodeAccess;
+import io.distfs.csi.server.NodeDomain;
 import io.distfs.csi.server.SecretClient;
 import io.distfs.csi.server.ServerPod;
 import io.distfs.mount.takeover.KeeperService;
@@ -19,8 +22,10 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.error.Reasons;
 import io.distfs.shared.key.NodeKey;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -41,10 +46,11 @@ import picocli.CommandLine.Spec;
     exitCodeListHeading = "%nExit status:%n",
     exitCodeList = {
       "2:Invalid command line.",
-      "3:It could not start. 'server' also passes on the status of distfs-server."
+      "3:It could not start, or kubelet has refused the node plugin. 'server' also passes on the status of distfs-server."
     })
 public final class CsiMain {
   private static final int FAILED = 3;
+  private static final Duration READY_PERIOD = Duration.ofSeconds(10);
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -94,7 +100,13 @@ public final class CsiMain {
               defaultValue = "/kubernetes",
               description =
                   "The directory of the filesystem that holds the volumes (default: ${DEFAULT-VALUE}).")
-          Path root)
+          Path root,
+      @Option(
+              names = "--ready-file",
+              paramLabel = "FILE",
+              description =
+                  "Exists while the controller reaches the servers, for a readiness probe.")
+          @Nullable Path readyFile)
       throws IOException, InterruptedException {
     Endpoint socket = parsed("--endpoint", () -> Endpoint.parse(endpoint));
     List<HostPort> addresses = parsed("--servers", () -> HostPort.parseAll(servers));
@@ -102,11 +114,39 @@ public final class CsiMain {
     if (key != null) {
       NodeKey _ = NodeKey.load(key);
     }
+    ReadyFile ready = new ReadyFile(readyFile);
     var assembly = new ControllerAssembly(addresses, key == null ? Machine.usualKey() : key, root);
     socket.serve(new IdentityService(assembly::isReady), new ControllerService(assembly));
     AdminSession session = assembly.connect();
     Runtime.getRuntime().addShutdownHook(new Thread(session::close, "distfs-stop"));
+    while (readyFile != null) {
+      ready.set(assembly.isServing());
+      Thread.sleep(READY_PERIOD);
+    }
     awaitSignal();
+  }
+
+  @Command(
+      mixinStandardHelpOptions = true,
+      description = "List the volumes with their claims, as after the loss of Kubernetes.")
+  void volumes(
+      @Option(
+              names = "--servers",
+              paramLabel = "HOST:PORT,...",
+              defaultValue = "127.0.0.1:7400",
+              description = "Servers of the cluster (default: ${DEFAULT-VALUE}).")
+          String servers,
+      @Option(
+              names = "--root",
+              paramLabel = "DIR",
+              defaultValue = "/kubernetes",
+              description = "The controller's --root (default: ${DEFAULT-VALUE}).")
+          Path root) {
+    requireNormal(root);
+    PrintWriter out = spec.commandLine().getOut();
+    VolumeListing.lines(parsed("--servers", () -> HostPort.parseAll(servers)), root)
+        .forEach(out::println);
+    out.flush();
   }
 
   @Command(
@@ -135,7 +175,12 @@ public final class CsiMain {
               names = "--registration-dir",
               paramLabel = "DIR",
               description = "Register with kubelet through its plugins_registry.")
-          @Nullable Path registry)
+          @Nullable Path registry,
+      @Option(
+              names = "--ready-file",
+              paramLabel = "FILE",
+              description = "Exists once kubelet has registered the plugin, for a readiness probe.")
+          @Nullable Path readyFile)
       throws IOException, InterruptedException {
     Endpoint socket = parsed("--endpoint", () -> Endpoint.parse(endpoint));
     if (nodeId.isBlank()) {
@@ -144,11 +189,16 @@ public final class CsiMain {
     if (registry != null && !Files.isDirectory(registry)) {
       throw invalid("--registration-dir", registry + " is not a directory");
     }
+    if (registry == null && readyFile != null) {
+      throw invalid("--ready-file", "it needs --registration-dir");
+    }
     NodeMount mount = new NodeMount(point);
     socket.serve(new IdentityService(mount::isReady), new NodeService(nodeId, mount));
     if (registry != null) {
+      var registration = new RegistrationService(socket, new ReadyFile(readyFile));
       new Endpoint(registry.toAbsolutePath().resolve(IdentityService.DRIVER + "-reg.sock"))
-          .serve(new RegistrationService(socket));
+          .serve(registration);
+      throw new IOException("kubelet has refused the plugin: " + registration.awaitRefusal());
     }
     awaitSignal();
   }
@@ -200,6 +250,12 @@ public final class CsiMain {
                   "Create a filesystem only once the first N pods have all found their directory empty (default: ${DEFAULT-VALUE}).")
           int founders,
       @Option(
+              names = "--domain-label",
+              paramLabel = "LABEL",
+              description =
+                  "A new server takes its failure domain from this label of the node that $NODE names.")
+          @Nullable String domainLabel,
+      @Option(
               names = "--config",
               paramLabel = "FILE",
               defaultValue = "/etc/distfs/server.yaml",
@@ -212,7 +268,8 @@ public final class CsiMain {
             nodeSecret == null ? null : new NodeAccess(new SecretClient(nodeSecret), root),
             Path.of(System.getProperty("distfs.serverLauncher", "distfs-server")),
             config,
-            founders)
+            founders,
+            domainLabel == null ? null : new NodeDomain(domainLabel, config))
         .run();
   }
 

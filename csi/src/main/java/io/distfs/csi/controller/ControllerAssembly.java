@@ -79,6 +79,16 @@ public final class ControllerAssembly {
     }
   }
 
+  /** As {@link #isReady}, but false for any fault. */
+  public boolean isServing() {
+    try {
+      return isReady();
+    } catch (FsException e) {
+      LOG.warn("cannot serve the volumes in {}: {}", rootPath, e.detail());
+      return false;
+    }
+  }
+
   Parts parts() {
     return Waiting.on(
         latestAttempt.copy(), FIRST_ATTEMPT_WAIT, "connecting to the servers " + servers);

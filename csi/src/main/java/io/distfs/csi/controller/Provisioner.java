@@ -194,6 +194,10 @@ final class Provisioner {
           "class=%s needs more servers, or a store that 'distfs stores' does not list",
           SettingText.format(Setting.CLASS, settings.getOrDefault(Setting.CLASS, Setting.OFF)));
     }
+    String claim = request.claim();
+    if (claim != null) {
+      volume.setXattr(VolumeDirectory.CLAIM, claim);
+    }
     volume.setXattr(VolumeDirectory.REQUEST, request.text());
   }
 }

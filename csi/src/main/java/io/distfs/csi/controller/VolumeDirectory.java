@@ -28,6 +28,9 @@ record VolumeDirectory(String id, Directory directory, String request) {
   /** Only a directory with this xattr is the driver's to change. */
   static final String REQUEST = "user.csi.distfs.io.request";
 
+  /** NAMESPACE/NAME of the claim for which it was created, for people. */
+  static final String CLAIM = "user.csi.distfs.io.claim";
+
   private static final String NEW = ".new-";
   private static final String OLD = ".old-";
 

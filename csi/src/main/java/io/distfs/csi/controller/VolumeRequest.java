@@ -6,10 +6,24 @@ import io.distfs.csi.rpc.Calls;
 import io.distfs.csi.rpc.Capabilities;
 import io.distfs.csi.rpc.Names;
 import io.grpc.Status;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
-/** A checked CreateVolume request. */
+/**
+ * A checked CreateVolume request.
+ *
+ * @param claim NAMESPACE/NAME; null unless the provisioner passes it
+ * @param context for the nodes
+ */
 record VolumeRequest(
-    String id, Capacity capacity, VolumeParameters parameters, VolumeContentSource source) {
+    String id,
+    Capacity capacity,
+    VolumeParameters parameters,
+    VolumeContentSource source,
+    @Nullable String claim,
+    Map<String, String> context) {
+  private static final String CLAIM_KEYS = VolumeParameters.RESERVED + "pvc/";
+
   static VolumeRequest of(CreateVolumeRequest request) {
     String id = Names.ofVolume(Calls.required("name", request.getName()));
     Capabilities.require(request.getVolumeCapabilitiesList());
@@ -27,7 +41,14 @@ record VolumeRequest(
         id,
         Capacity.of(request.getCapacityRange()),
         VolumeParameters.parse(request.getParametersMap()),
-        source);
+        source,
+        claim(request.getParametersMap()),
+        Capabilities.context(request.getVolumeCapabilitiesList()));
+  }
+
+  private static @Nullable String claim(Map<String, String> parameters) {
+    String name = parameters.get(CLAIM_KEYS + "name");
+    return name == null ? null : parameters.getOrDefault(CLAIM_KEYS + "namespace", "") + "/" + name;
   }
 
   boolean hasSource() {

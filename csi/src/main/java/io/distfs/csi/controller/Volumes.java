@@ -33,7 +33,7 @@ record Volumes(Directory root, InFlight inFlight, Provisioner provisioner, Reape
       LOG.info("created volume {}: {}", request.id(), request.text());
       volume = VolumeDirectory.require(root, request.id());
     }
-    Volume.Builder result = describe(volume);
+    Volume.Builder result = describe(volume).putAllVolumeContext(request.context());
     if (!volume.request().equals(request.text())
         || !request.capacity().includes(result.getCapacityBytes())) {
       throw Calls.error(

@@ -1,5 +1,6 @@
 package io.distfs.csi.node;
 
+import io.distfs.csi.proto.VolumeCapability;
 import io.distfs.csi.proto.VolumeUsage;
 import io.distfs.csi.rpc.Calls;
 import io.distfs.csi.rpc.Capabilities;
@@ -66,6 +67,16 @@ public final class NodeMount {
                     throw failure("cannot publish at " + target, e);
                   }
                 }));
+  }
+
+  void warnOfIgnoredFlags(String relative, VolumeCapability capability) {
+    List<String> ignored = Capabilities.ignoredFlags(capability, requireMounted());
+    if (!ignored.isEmpty()) {
+      LOG.warn(
+          "the mount options {} of {} have no effect; set mount.config.access-time in the chart",
+          ignored,
+          relative);
+    }
   }
 
   private static boolean isPublished(BindSource source, Path target, long attributes)

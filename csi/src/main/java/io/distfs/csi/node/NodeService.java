@@ -71,7 +71,11 @@ public final class NodeService extends NodeGrpc.NodeImplBase {
           mount.publish(
               source,
               target,
-              Capabilities.attributes(request.getVolumeCapability(), request.getReadonly()));
+              Capabilities.attributes(
+                  request.getVolumeCapability(),
+                  request.getReadonly(),
+                  request.getVolumeContextMap()));
+          mount.warnOfIgnoredFlags(source, request.getVolumeCapability());
           return NodePublishVolumeResponse.getDefaultInstance();
         });
   }

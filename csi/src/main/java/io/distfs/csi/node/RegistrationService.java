@@ -8,7 +8,9 @@ import io.distfs.csi.proto.RegistrationStatusResponse;
 import io.distfs.csi.rpc.Calls;
 import io.distfs.csi.rpc.Endpoint;
 import io.distfs.csi.rpc.IdentityService;
+import io.distfs.csi.rpc.ReadyFile;
 import io.grpc.stub.StreamObserver;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,10 +20,21 @@ public final class RegistrationService extends RegistrationGrpc.RegistrationImpl
 
   private final Calls calls = new Calls();
   private final Endpoint plugin;
+  private final ReadyFile ready;
+  private final CompletableFuture<String> refusal = new CompletableFuture<>();
 
   /** The socket must have the same path for kubelet as for this process. */
-  public RegistrationService(Endpoint plugin) {
+  public RegistrationService(Endpoint plugin, ReadyFile ready) {
     this.plugin = plugin;
+    this.ready = ready;
+  }
+
+  /**
+   * Blocks until kubelet refuses the plugin, and returns its reason. Kubelet may not try again
+   * until the socket is created anew, so the process must then exit.
+   */
+  public String awaitRefusal() {
+    return refusal.join();
   }
 
   @Override
@@ -40,11 +53,12 @@ public final class RegistrationService extends RegistrationGrpc.RegistrationImpl
   @Override
   public void notifyRegistrationStatus(
       RegistrationStatus status, StreamObserver<RegistrationStatusResponse> caller) {
+    ready.set(status.getPluginRegistered());
+    calls.respond(caller, RegistrationStatusResponse::getDefaultInstance);
     if (status.getPluginRegistered()) {
       LOG.info("registered with kubelet");
     } else {
-      LOG.error("kubelet has refused the plugin, and will try again: {}", status.getError());
+      refusal.complete(status.getError());
     }
-    calls.respond(caller, RegistrationStatusResponse::getDefaultInstance);
   }
 }

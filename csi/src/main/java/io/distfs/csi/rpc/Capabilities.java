@@ -16,6 +16,23 @@ public final class Capabilities {
   private static final Map<String, Long> ATTRIBUTES =
       Map.of("rw", 0L, "ro", 1L, "nosuid", 2L, "nodev", 4L, "noexec", 8L);
 
+  /** The node's mount decides these, but classes often name them. */
+  private static final Set<String> ATIME_FLAGS =
+      Set.of(
+          "atime",
+          "noatime",
+          "diratime",
+          "nodiratime",
+          "relatime",
+          "norelatime",
+          "strictatime",
+          "nostrictatime",
+          "lazytime",
+          "nolazytime");
+
+  /** Kubelet passes only the first access mode of a volume. This says that a later one writes. */
+  private static final String WRITABLE = IdentityService.DRIVER + "/writable";
+
   private Capabilities() {}
 
   /** INVALID_ARGUMENT unless there are some, and all are supported. */
@@ -54,7 +71,7 @@ public final class Capabilities {
     }
     // Only the key is shown: the specification allows secrets among the flags.
     return flags(capability)
-        .filter(flag -> !ATTRIBUTES.containsKey(flag))
+        .filter(flag -> !ATTRIBUTES.containsKey(flag) && !ATIME_FLAGS.contains(flag))
         .findFirst()
         .map(
             flag ->
@@ -62,11 +79,30 @@ public final class Capabilities {
                     .formatted(flag.split("=", 2)[0]));
   }
 
-  /** The attributes of a bind mount for a supported capability. */
-  public static long attributes(VolumeCapability capability, boolean readOnly) {
+  /** What the nodes must know of a new volume's capabilities. */
+  public static Map<String, String> context(List<VolumeCapability> capabilities) {
+    boolean isMixed = capabilities.stream().map(Capabilities::onlyReads).distinct().count() > 1;
+    return isMixed ? Map.of(WRITABLE, "true") : Map.of();
+  }
+
+  private static boolean onlyReads(VolumeCapability capability) {
     Mode mode = capability.getAccessMode().getMode();
+    return mode == Mode.SINGLE_NODE_READER_ONLY || mode == Mode.MULTI_NODE_READER_ONLY;
+  }
+
+  /** The options for atime that are asked for, and that the mount does not show. */
+  public static List<String> ignoredFlags(VolumeCapability capability, MountTable.Mounted mount) {
+    List<String> shown = List.of(mount.options().split(",", -1));
+    return flags(capability)
+        .filter(flag -> ATIME_FLAGS.contains(flag) && !shown.contains(flag))
+        .toList();
+  }
+
+  /** The attributes of a bind mount for a supported capability. */
+  public static long attributes(
+      VolumeCapability capability, boolean readOnly, Map<String, String> context) {
     boolean onlyReads =
-        readOnly || mode == Mode.SINGLE_NODE_READER_ONLY || mode == Mode.MULTI_NODE_READER_ONLY;
+        readOnly || (onlyReads(capability) && !Boolean.parseBoolean(context.get(WRITABLE)));
     return attributes(Stream.concat(flags(capability), Stream.of(onlyReads ? "ro" : "rw")));
   }
 

@@ -29,6 +29,7 @@ public final class ServerPod {
   private final Path launcher;
   private final Path config;
   private final int founders;
+  private final @Nullable NodeDomain domain;
   private final String pod = Machine.hostName().split("\\.", 2)[0];
   private volatile @Nullable Process child;
   private String lastObstacle = "";
@@ -38,9 +39,16 @@ public final class ServerPod {
    *
    * @param nodes null if the nodes use the cluster's Secret
    * @param founders how many pods, from the first, must be empty before a filesystem is created
+   * @param domain null if the configuration alone decides the failure domain
    */
   public ServerPod(
-      SecretClient secrets, @Nullable NodeAccess nodes, Path launcher, Path config, int founders) {
+      SecretClient secrets,
+      @Nullable NodeAccess nodes,
+      Path launcher,
+      Path config,
+      int founders,
+      @Nullable NodeDomain domain) {
+    this.domain = domain;
     this.nodes = nodes;
     this.founders = founders;
     this.secrets = secrets;
@@ -56,6 +64,9 @@ public final class ServerPod {
     int status = DataFolder.isFormatted(settings.data()) ? 0 : setUp().waitFor();
     if (status != 0) {
       return status;
+    }
+    if (domain != null) {
+      domain.configure();
     }
     Process server = start(List.of(), "");
     SecretPublisher publisher = new SecretPublisher(secrets, nodes, pod, settings.here());
@@ -75,6 +86,9 @@ public final class ServerPod {
   private Process setUp() throws InterruptedException {
     while (true) {
       try {
+        if (domain != null) {
+          domain.record();
+        }
         ClusterSecret secret = secrets.read();
         if (secret.has(ClusterSecret.TOKEN)) {
           return join(secret);

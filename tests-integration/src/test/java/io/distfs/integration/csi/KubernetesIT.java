@@ -7,7 +7,9 @@ import io.distfs.integration.harness.BuiltPackages;
 import io.distfs.integration.harness.Checkout;
 import io.distfs.integration.harness.OptionalTool;
 import io.distfs.integration.harness.ReleasedBuild;
+import io.distfs.integration.harness.S3Server;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -26,25 +28,33 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class KubernetesIT {
+  private static final String CHART = "packaging/helm/distfs";
+
   @TempDir private static Path directory;
   private static OneNodeKubernetes cluster;
   private static Path image;
 
   @BeforeAll
   static void build() throws IOException {
-    cluster = new OneNodeKubernetes(directory.resolve("k"));
+    cluster = new OneNodeKubernetes(directory.resolve("k"), Checkout.file(CHART));
     OptionalTool.KUBERNETES.require(OneNodeKubernetes.isAvailable());
-    image = BuiltPackages.in(directory.resolve("packages"), "--image").image();
-    install(Checkout.file(""), image);
+    BuiltPackages packages = BuiltPackages.in(directory.resolve("packages"), "--image");
+    image = packages.image();
+    cluster = new OneNodeKubernetes(cluster.directory(), packages.chart());
+    install(packages.chart(), image);
   }
 
-  private static void install(Path sources, Path itsImage) throws IOException {
+  private static void install(Path chart, Path itsImage) throws IOException {
     cluster.start();
     cluster.run(
-        "ctr images import '%s'; make_disks; CHART='%s'/$CHART release install; healthy"
-            .formatted(itsImage, sources));
+        "ctr images import '%s'; kubectl label node node topology.kubernetes.io/zone=north; make_disks; CHART='%s' release install; healthy"
+            .formatted(itsImage, chart));
     try (CsiClient controller = cluster.controller()) {
-      Volume volume = controller.create(CsiClient.volume("pvc-1", CsiClient.GIB));
+      Volume volume =
+          controller.create(
+              CsiClient.volume("pvc-1", CsiClient.GIB)
+                  .putParameters("csi.storage.k8s.io/pvc/namespace", "default")
+                  .putParameters("csi.storage.k8s.io/pvc/name", "shared"));
       cluster.run(
           """
           persistent_volume %s %d
@@ -74,6 +84,7 @@ final class KubernetesIT {
     for (String bad :
         List.of(
             "image.repository=",
+            "servers.zoneSpread=Never",
             "servers.replicas=2",
             "servers.replica=3",
             "external.servers=a",
@@ -83,6 +94,77 @@ final class KubernetesIT {
       assertThat(cluster.run("! helm template $CHART --set image.repository=r --set " + bad))
           .contains(bad.replaceAll("=.*|\\w+\\.", ""));
     }
+  }
+
+  @Test
+  void theOptionsOfTheChartReachThePods() {
+    assertThat(
+            cluster.run(
+                """
+    helm template other $CHART -s templates/controller.yaml -s templates/classes.yaml \\
+      --set controller.snapshots=true,controller.priorityClassName=system-cluster-critical \\
+      --set 'controller.sidecarArgs.resizer={--workers=3}' --set-string storageClass.annotations.team=blue
+    """))
+        .contains("csi-snapshotter", "system-cluster-critical", "--workers=3", "\"team\":\"blue\"")
+        .doesNotContain("VolumeSnapshotClass");
+    assertThat(cluster.run("helm template other $CHART --set servers.httpTokenSecret=mine"))
+        .contains("secretName: \"mine\"")
+        .doesNotContain("other-http");
+    assertThat(cluster.run("kubectl exec distfs-server-0 -- distfs servers"))
+        .containsPattern("(?s)(north.*){3}");
+    assertThat(cluster.run("image")).matches("localhost/distfs:[0-9.]+-[0-9]{14}\\..+");
+    assertThat(
+            cluster.run(
+                """
+    release upgrade --set mount.config.block-cache=512MiB,mount.javaOptions=-Dprobe=given
+    await eval '(($(pod mount name | wc -w) == 1))'
+    tr '\\0' ' ' <"/proc/$(kubectl exec ds/distfs-mount -- cat /tmp/serving)/cmdline"
+    intact example
+    """))
+        .contains("-Dprobe=given", "-Dsun.net.inetaddr.ttl=2");
+  }
+
+  @Test
+  void theSizeOfTheServersIsRaisedAsTheManualSays() {
+    assertThat(
+            cluster.run(
+                """
+    before=$(pod server uid)
+    kubectl delete statefulset distfs-server --cascade=orphan
+    release upgrade --set servers.size=200Gi
+    [[ $(pod server uid) == "$before" ]]
+    intact example
+    kubectl get statefulset distfs-server -o 'jsonpath={..volumeClaimTemplates..storage}'
+    """))
+        .endsWith("200Gi");
+  }
+
+  @Test
+  void aBackupRestoresTheVolumesInANewRelease() {
+    OptionalTool.S3.require(Files.isExecutable(S3Server.programs().resolve("weed")));
+    assertThat(
+            cluster.run(
+                """
+    start_bucket '%s'
+    add_store
+    kubectl exec distfs-server-0 -- distfs stores key >/run/distfs.key
+    kubectl exec distfs-server-0 -- distfs set distfs:/kubernetes backup=vault backup-keep=daily:7
+    await eval 'kubectl exec distfs-server-0 -- distfs backup list --store vault | grep -w complete'
+    id=$(kubectl exec distfs-server-0 -- distfs backup list --store vault | awk '/complete/ { print $1 }')
+    uninstall
+    kubectl delete secret distfs-cluster distfs-nodes
+    for ordinal in 0 1 2; do empty_disk $ordinal; done
+    release install
+    add_store --read-only
+    kubectl exec -i distfs-server-0 -- tee /tmp/distfs.key </run/distfs.key >/dev/null
+    restore_volumes "$id"
+    start_pod example
+    intact example
+    kubectl exec example -- df -h /data | grep ' 1.0G '
+    kubectl exec distfs-server-0 -- distfs-csi volumes
+    """
+                    .formatted(S3Server.programs())))
+        .containsPattern("pvc-1 +1073741824 +default/shared");
   }
 
   @Test
@@ -212,7 +294,7 @@ final class KubernetesIT {
     ReleasedBuild release = ReleasedBuild.V0_3_0;
     cluster.close();
     install(
-        release.root(),
+        release.root().resolve(CHART),
         BuiltPackages.of(release, directory.resolve("released"), "--image").image());
 
     assertThat(
@@ -226,6 +308,7 @@ final class KubernetesIT {
                 logs mount | grep 'is taken over'
                 advances
                 healthy
+                [[ $(kubectl exec distfs-server-0 -- distfs servers) != *north* ]]
                 kubectl exec distfs-server-0 -- distfs upgrade --now
                 restart mount
                 advances

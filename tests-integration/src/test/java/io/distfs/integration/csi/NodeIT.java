@@ -8,9 +8,12 @@ import static io.distfs.integration.csi.CsiClient.await;
 import static io.distfs.integration.csi.CsiClient.volume;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.distfs.csi.proto.InfoRequest;
 import io.distfs.csi.proto.NodeGetInfoRequest;
+import io.distfs.csi.proto.RegistrationStatus;
+import io.distfs.csi.proto.VolumeCapability;
 import io.distfs.csi.proto.VolumeUsage;
 import io.distfs.integration.harness.Shell;
 import io.distfs.integration.harness.TestMount;
@@ -47,7 +50,9 @@ final class NodeIT {
             "--mount",
             driver.mount.point().toString(),
             "--registration-dir",
-            shared.toString());
+            shared.toString(),
+            "--ready-file",
+            shared.resolve("ready").toString());
     node = plugin.client;
     target = shared.resolve("a pod's ü");
     driver.controller.client.create(volume("v", GIB));
@@ -78,6 +83,50 @@ final class NodeIT {
         .isEqualTo("n1");
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(shared.resolve("node"))))
         .endsWith("------");
+  }
+
+  @Test
+  void aRefusedRegistrationEndsThePlugin() throws IOException {
+    try (CsiClient kubelet = new CsiClient(shared.resolve("csi.distfs.io-reg.sock"))) {
+      assertThat(shared.resolve("ready")).doesNotExist();
+      var _ =
+          kubelet
+              .registration()
+              .notifyRegistrationStatus(
+                  RegistrationStatus.newBuilder().setPluginRegistered(true).build());
+      assertThat(shared.resolve("ready")).exists();
+      // The plugin may exit before its response is sent.
+      var _ =
+          catchThrowable(
+              () ->
+                  kubelet
+                      .registration()
+                      .notifyRegistrationStatus(
+                          RegistrationStatus.newBuilder().setError("no API server").build()));
+      assertThat(plugin.awaitExit()).isEqualTo(3);
+      assertThat(shared.resolve("ready")).doesNotExist();
+    }
+    plugin.start();
+  }
+
+  @Test
+  void aClaimThatReadsFirstAndWritesTooIsWritable() throws IOException {
+    VolumeCapability.Builder reader = CsiClient.SHARED.toBuilder();
+    reader.getAccessModeBuilder().setMode(VolumeCapability.AccessMode.Mode.MULTI_NODE_READER_ONLY);
+    reader.getMountBuilder().addMountFlags("noatime");
+    var claim = volume("mixed", GIB).clearVolumeCapabilities().addVolumeCapabilities(reader);
+    var request = at("mixed", target).setVolumeCapability(reader);
+
+    node.publish(
+        request.putAllVolumeContext(driver.controller.client.create(claim).getVolumeContextMap()));
+    assertThatThrownBy(() -> Files.createFile(target.resolve("f")))
+        .hasMessageContaining("Read-only");
+    node.unpublish(target);
+
+    claim.addVolumeCapabilities(CsiClient.SHARED);
+    node.publish(
+        request.putAllVolumeContext(driver.controller.client.create(claim).getVolumeContextMap()));
+    assertThat(Files.createFile(target.resolve("f"))).exists();
   }
 
   @Test

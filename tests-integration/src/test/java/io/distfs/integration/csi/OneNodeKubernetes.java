@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** The cluster of {@code scripts/one-node-kubernetes}. */
-record OneNodeKubernetes(Path directory) implements AutoCloseable {
+record OneNodeKubernetes(Path directory, Path chart) implements AutoCloseable {
   private static final Duration STEP_MAX = Duration.ofMinutes(25);
 
   static boolean isAvailable() {
@@ -38,6 +38,7 @@ record OneNodeKubernetes(Path directory) implements AutoCloseable {
         "env",
         "-C",
         Checkout.file("").toString(),
+        "CHART=" + chart,
         "bash",
         "-c",
         "source tests-integration/src/test/resources/tools/kubernetes.bash\n" + commands);

@@ -54,6 +54,11 @@ final class Plugin implements AutoCloseable {
     return process.pid();
   }
 
+  int awaitExit() {
+    CsiClient.await("the exit").until(() -> !process.isAlive());
+    return process.exitValue();
+  }
+
   void kill() {
     process.destroyForcibly().onExit().join();
   }

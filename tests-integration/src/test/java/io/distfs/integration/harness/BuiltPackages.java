@@ -63,6 +63,11 @@ public record BuiltPackages(Path debian, Path archive) {
     return only(archive.resolveSibling(""), "*-oci-*.tar");
   }
 
+  /** The chart that names that image. */
+  public Path chart() throws IOException {
+    return only(archive.resolveSibling(""), "*-chart-*.tgz");
+  }
+
   private static Path only(Path folder, String pattern) throws IOException {
     try (var files = Files.newDirectoryStream(folder, pattern)) {
       return files.iterator().next();

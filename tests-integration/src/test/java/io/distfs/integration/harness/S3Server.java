@@ -120,7 +120,7 @@ public final class S3Server implements AutoCloseable {
   }
 
   /** As in scripts/setup.bash. */
-  private static Path programs() {
+  public static Path programs() {
     String cache = System.getenv().getOrDefault("XDG_CACHE_HOME", "");
     String home = System.getenv().getOrDefault("HOME", System.getProperty("user.home"));
     return Path.of(cache.isEmpty() ? home + "/.cache" : cache, "distfs-tests/s3/bin");
