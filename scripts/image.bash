@@ -36,11 +36,16 @@ is_reference() {
 }
 
 # Prints a tag that differs between builds of different sources. Nodes do not pull a tag that they have.
-image_tag() { # PACKAGE_VERSION
-  local changes=''
-  [[ ! -e $root/.git ]] || changes=$(git "--git-dir=$root/.git" "--work-tree=$root" diff --binary HEAD)
-  printf '%s%s\n' "${1/+/-}" "${changes:+-$(sha256sum <<<"$changes" | cut -c 1-8)}"
-}
+image_tag() ( # PACKAGE_VERSION
+  cd "$root" || exit
+  if [[ -e .git ]]; then
+    git=(git --git-dir=.git --work-tree=.)
+    changes=$("${git[@]}" diff --binary HEAD && "${git[@]}" ls-files -z --others --exclude-standard | xargs -0r sha256sum --)
+  else
+    changes=$(date +%s)
+  fi
+  printf '%s%s-%s\n' "${1/+/-}" "${changes:+-$(sha256sum <<<"$changes" | cut -c 1-8)}" "$architecture"
+)
 
 # Sets `jib` to the command that builds this image.
 make_image() { # TREE BASE REFERENCE ARCHIVE

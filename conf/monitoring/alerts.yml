@@ -33,7 +33,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Blocks are under-replicated"
-          description: "Run 'distfs health'; wait for the repair; 'distfs heal' hurries it."
+          description: "Run 'distfs health'; wait for the repair; 'distfs heal' runs it at once."
       - alert: DistfsBlocksUncounted
         expr: max by (job) (distfs_health_check{code="BLOCKS_UNCOUNTED"}) == 1
         for: 30m

@@ -3,7 +3,7 @@ image:
   repository: ""
   # Default: the chart's appVersion, which in the archive from ./package is the tag of that build.
   tag: ""
-  # amd64 or arm64 keeps all pods on such nodes. The archive from ./package sets it.
+  # amd64 or arm64 keeps all pods of a new release on such nodes. The archive from ./package sets it.
   architecture: ""
   pullPolicy: IfNotPresent
   # Such as [{name: registry-login}].

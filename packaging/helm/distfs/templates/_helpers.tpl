@@ -16,11 +16,22 @@ imagePullPolicy: {{ .Values.image.pullPolicy }}
 terminationMessagePolicy: FallbackToLogsOnError
 {{- end }}
 
+{{/* An upgrade neither adds nor changes it: Kubernetes would delete the mount pods of all other nodes at once. */}}
+{{- define "distfs.architecture" -}}
+{{- $wanted := .Values.image.architecture | default "" }}
+{{- $present := lookup "apps/v1" "DaemonSet" .Release.Namespace (printf "%s-node" .Release.Name) }}
+{{- $selected := dig "spec" "template" "spec" "nodeSelector" "kubernetes.io/arch" "" $present }}
+{{- if and $wanted $selected (ne $wanted $selected) }}
+{{- fail (printf "this release runs on %s, but the image is for %s; build it on such a machine" $selected $wanted) }}
+{{- end }}
+{{- if or $selected (not $present) }}{{ $wanted }}{{ end }}
+{{- end }}
+
 {{/* Takes (list $ VALUES), the values with the pod's nodeSelector and tolerations. */}}
 {{- define "distfs.pod" -}}
 imagePullSecrets: {{ toJson (first .).Values.image.pullSecrets }}
 {{- $selector := (last .).nodeSelector | default dict | deepCopy }}
-{{- with (first .).Values.image.architecture }}
+{{- with include "distfs.architecture" (first .) }}
 {{- $selector = merge $selector (dict "kubernetes.io/arch" .) }}
 {{- end }}
 nodeSelector: {{ toJson $selector }}

@@ -11,18 +11,15 @@ spec:
     metadata:
       labels: {{ include "distfs.labels" (list . "keeper") }}
     spec:
-      {{- $pod := include "distfs.nodePod" . | fromYaml }}
-      {{- $image := include "distfs.image" . | fromYaml }}
-      {{- $present := lookup "apps/v1" "DaemonSet" .Release.Namespace (printf "%s-keeper" .Release.Name) }}
-      {{- if dig "status" "numberReady" 0 $present }}
-      {{- /* It keeps what the build decides, or "helm upgrade --wait" would wait for pods that are not replaced. */}}
-      {{- $_ := set $image "image" (first $present.spec.template.spec.containers).image }}
-      {{- $_ := unset $pod.nodeSelector "kubernetes.io/arch" }}
-      {{- $_ := merge $pod.nodeSelector (pick (dig "spec" "template" "spec" "nodeSelector" dict $present) "kubernetes.io/arch") }}
-      {{- end }}
-      {{- toYaml $pod | nindent 6 }}
+      {{- include "distfs.nodePod" . | nindent 6 }}
       containers:
         - name: keeper
+          {{- $image := include "distfs.image" . | fromYaml }}
+          {{- $present := lookup "apps/v1" "DaemonSet" .Release.Namespace (printf "%s-keeper" .Release.Name) }}
+          {{- if dig "status" "numberReady" 0 $present }}
+          {{- /* It keeps its image, or "helm upgrade --wait" would wait for pods that are not replaced. */}}
+          {{- $_ := set $image "image" (first $present.spec.template.spec.containers).image }}
+          {{- end }}
           {{- toYaml $image | nindent 10 }}
           command: [distfs-csi, keeper, --socket=/run/distfs/csi-keeper]
           # A security module may otherwise refuse it the descriptor of /dev/fuse.

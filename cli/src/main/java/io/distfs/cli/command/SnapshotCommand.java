@@ -145,7 +145,7 @@ final class SnapshotCommand {
     private int listFromMount(MountedDirectory directory) throws IOException {
       if (recursive) {
         throw new IOException(
-            "--recursive needs the right to mount; use sudo, or name each directory");
+            "--recursive needs an administrator; use sudo, or name each directory");
       }
       SnapshotView view =
           new SnapshotView(

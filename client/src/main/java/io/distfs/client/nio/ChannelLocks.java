@@ -112,28 +112,19 @@ final class ChannelLocks {
     /** False also once the lock was lost with the session. */
     @Override
     public boolean isValid() {
-      if (isReleased.get() || !channel.isOpen()) {
-        return false;
-      }
-      try {
-        descriptor.requireLocksHeld();
-        return true;
-      } catch (FsException _) {
-        return false; // the channel's next operation reports the cause
-      }
+      return !isReleased.get() && channel.isOpen() && !descriptor.hasLostLocks();
     }
 
+    /** After a failure the lock is still held, and the call can be repeated. */
     @Override
     public void release() throws IOException {
       channel.uninterruptibly(
           () -> {
-            if (!isReleased.getAndSet(true)) {
-              try {
-                descriptor.lock(as(Mode.UNLOCK), false);
-              } finally {
-                table.remove(descriptor.inode(), this::equals);
-              }
+            if (!isReleased.get() && !descriptor.hasLostLocks()) {
+              descriptor.lock(as(Mode.UNLOCK), false);
             }
+            isReleased.set(true);
+            table.remove(descriptor.inode(), this::equals);
           });
     }
   }

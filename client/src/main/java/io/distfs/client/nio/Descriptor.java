@@ -13,6 +13,7 @@ import io.distfs.shared.id.InodeId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.FileSystemException;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,7 @@ final class Descriptor {
   }
 
   static Descriptor open(DistfsPath path, Options.Open how, int mode) throws IOException {
+
     Tree tree = path.getFileSystem().tree();
     try {
       return tree.at(
@@ -130,51 +132,69 @@ final class Descriptor {
     return vfs.getAttributes(inode).size();
   }
 
-  /** Fills the buffer, unless the file ends. */
-  int read(long offset, ByteBuffer destination) {
-    int total = 0;
-    while (destination.hasRemaining()) {
-      int wanted = Math.min(CHUNK_BYTES, destination.remaining());
-      int count =
-          vfs.read(file(), offset + total, destination.slice(destination.position(), wanted));
-      destination.position(destination.position() + count);
+  /** Fills the buffers, unless the file ends. A failure leaves their positions, for a retry. */
+  long read(long offset, List<ByteBuffer> destinations) {
+    long total = 0;
+    for (ByteBuffer chunk : chunks(destinations)) {
+      int wanted = chunk.remaining();
+      int count = vfs.read(file(), offset + total, chunk);
       total += count;
       if (count < wanted) {
         break;
       }
     }
+    skip(destinations, total);
     return total;
   }
 
-  /** Takes all bytes. As on Linux, a file that is open for appending ignores the offset. */
-  int write(long offset, ByteBuffer source) {
-    int total = 0;
-    if (source.hasRemaining()) {
+  /**
+   * Takes all bytes. A failure leaves the buffers' positions, for a retry; only what has been
+   * appended is skipped. As on Linux, a file that is open for appending ignores the offset.
+   */
+  long write(long offset, List<ByteBuffer> sources) {
+    List<ByteBuffer> chunks = chunks(how.appends() ? joined(sources) : sources);
+    if (!chunks.isEmpty()) {
       dropPrivileges(tree, inode);
     }
-    while (source.hasRemaining()) {
-      ByteBuffer chunk = source.slice(source.position(), Math.min(CHUNK_BYTES, source.remaining()));
+    long total = 0;
+    for (ByteBuffer chunk : chunks) {
       int count = vfs.write(file(), how.appends() ? Vfs.AT_END : offset + total, chunk);
-      source.position(source.position() + count);
       total += count;
+      skip(sources, how.appends() ? count : 0);
     }
     syncIfAsked();
+    skip(sources, how.appends() ? 0 : total);
     return total;
   }
 
   /** A small append is one write, so that no other client's bytes come between its parts. */
-  long write(long offset, List<ByteBuffer> sources) {
+  private static List<ByteBuffer> joined(List<ByteBuffer> sources) {
     long length = sources.stream().mapToLong(ByteBuffer::remaining).sum();
-    if (how.appends() && sources.size() > 1 && length <= CHUNK_BYTES) {
-      ByteBuffer joined = ByteBuffer.allocate((int) length);
-      sources.forEach(joined::put);
-      return write(offset, joined.flip());
+    if (sources.size() == 1 || length > CHUNK_BYTES) {
+      return sources;
     }
-    long total = 0;
-    for (ByteBuffer source : sources) {
-      total += write(offset + total, source);
+    ByteBuffer joined = ByteBuffer.allocate((int) length);
+    sources.forEach(source -> joined.put(source.duplicate()));
+    return List.of(joined.flip());
+  }
+
+  private static List<ByteBuffer> chunks(List<ByteBuffer> buffers) {
+    List<ByteBuffer> chunks = new ArrayList<>();
+    for (ByteBuffer buffer : buffers) {
+      for (long at = buffer.position(); at < buffer.limit(); at += CHUNK_BYTES) {
+        chunks.add(buffer.slice((int) at, (int) Math.min(CHUNK_BYTES, buffer.limit() - at)));
+      }
     }
-    return total;
+    return chunks;
+  }
+
+  private static void skip(List<ByteBuffer> buffers, long count) {
+    long left = count;
+    for (ByteBuffer buffer : buffers) {
+      int step = (int) Math.min(left, buffer.remaining());
+      buffer.position(buffer.position() + step);
+      left -= step;
+    }
   }
 
   boolean canCloneTo(Descriptor target) {
@@ -184,10 +204,12 @@ final class Descriptor {
   /** Shares the blocks of a range, up to the end of this file. */
   long cloneTo(long offset, long count, Descriptor target, long targetOffset) {
     dropPrivileges(tree, target.inode);
+    long wanted = Math.min(count, size() - offset);
     long total = 0;
-    while (total < count) {
+    while (total < wanted) {
       long cloned =
-          vfs.copyRange(file(), offset + total, target.file(), targetOffset + total, count - total);
+          vfs.copyRange(
+              file(), offset + total, target.file(), targetOffset + total, wanted - total);
       if (cloned == 0) {
         break;
       }
@@ -222,9 +244,14 @@ final class Descriptor {
     vfs.lock(file(), lock, waits);
   }
 
-  /** EIO if a lock was lost with the session. */
-  void requireLocksHeld() {
-    int _ = vfs.read(file(), 0, ByteBuffer.allocate(0));
+  /** Whether a lock was lost with the session. Every operation on the file then reports that. */
+  boolean hasLostLocks() {
+    try {
+      int _ = vfs.read(file(), 0, ByteBuffer.allocate(0));
+      return false;
+    } catch (FsException e) {
+      return e.errno() == Errno.EIO;
+    }
   }
 
   /** Commits what was written, and then releases the owner's locks. */

@@ -2,6 +2,7 @@ package io.distfs.client.nio;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.id.InodeId;
 import io.distfs.shared.runtime.Scheduler;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -113,19 +114,38 @@ final class DistfsChannel extends FileChannel {
             });
   }
 
-  /** Runs a step from the position, and moves that by the step's result. */
   private long advance(LongUnaryOperator step) throws IOException {
-    return run(
-        () -> {
-          positionLock.lock();
-          try {
-            long count = step.applyAsLong(position);
-            position += count;
-            return count;
-          } finally {
-            positionLock.unlock();
-          }
-        });
+    return run(() -> fromPosition(step));
+  }
+
+  /** Runs a step from the position, and moves that by the step's result. */
+  private long fromPosition(LongUnaryOperator step) {
+    positionLock.lock();
+    try {
+      long count = step.applyAsLong(position);
+      position += count;
+      return count;
+    } finally {
+      positionLock.unlock();
+    }
+  }
+
+  /** Runs a clone from the other channel's position, while neither can be closed. */
+  private long cloneWith(DistfsChannel other, LongUnaryOperator step) throws IOException {
+    long _ = size(); // an interrupt takes effect only here
+    boolean isFirst = locks.owner() < other.locks.owner();
+    DistfsChannel outer = isFirst ? this : other;
+    outer.use.readLock().lock();
+    try {
+      outer.requireOpen();
+      return (isFirst ? other : this).guarded(() -> other.fromPosition(step));
+    } finally {
+      outer.use.readLock().unlock();
+    }
+  }
+
+  InodeId inode() {
+    return descriptor.inode();
   }
 
   @Override
@@ -139,18 +159,7 @@ final class DistfsChannel extends FileChannel {
     requireReadable();
     buffers.forEach(DistfsChannel::requireMutable);
     boolean hasRoom = buffers.stream().anyMatch(ByteBuffer::hasRemaining);
-    long count =
-        advance(
-            from -> {
-              long total = 0;
-              for (ByteBuffer buffer : buffers) {
-                total += descriptor.read(from + total, buffer);
-                if (buffer.hasRemaining()) {
-                  break;
-                }
-              }
-              return total;
-            });
+    long count = advance(from -> descriptor.read(from, buffers));
     return count == 0 && hasRoom ? -1 : count;
   }
 
@@ -159,7 +168,7 @@ final class DistfsChannel extends FileChannel {
     requireNotNegative(from);
     requireReadable();
     requireMutable(destination);
-    int count = run(() -> descriptor.read(from, destination));
+    int count = run(() -> (int) descriptor.read(from, List.of(destination)));
     return count == 0 && destination.hasRemaining() ? -1 : count;
   }
 
@@ -179,7 +188,7 @@ final class DistfsChannel extends FileChannel {
   public int write(ByteBuffer source, long from) throws IOException {
     requireNotNegative(from);
     requireWritable();
-    return run(() -> descriptor.write(from, source));
+    return run(() -> (int) descriptor.write(from, List.of(source)));
   }
 
   @Override
@@ -244,7 +253,7 @@ final class DistfsChannel extends FileChannel {
     if (target instanceof DistfsChannel own) {
       own.requireWritable();
       if (descriptor.canCloneTo(own.descriptor)) {
-        return own.advance(at -> descriptor.cloneTo(from, count, own.descriptor, at));
+        return cloneWith(own, at -> descriptor.cloneTo(from, count, own.descriptor, at));
       }
     }
     long wanted = Math.min(count, size() - from);
@@ -270,7 +279,7 @@ final class DistfsChannel extends FileChannel {
     if (source instanceof DistfsChannel own) {
       own.requireReadable();
       if (own.descriptor.canCloneTo(descriptor)) {
-        return own.advance(at -> own.descriptor.cloneTo(at, count, descriptor, to));
+        return cloneWith(own, at -> own.descriptor.cloneTo(at, count, descriptor, to));
       }
     }
     ByteBuffer buffer = ByteBuffer.allocate(Math.clamp(count, 0, TRANSFER_BYTES));
@@ -313,6 +322,8 @@ final class DistfsChannel extends FileChannel {
     try {
       descriptor.close(locks.owner());
     } catch (FsException e) {
+      // The JDK drops the exception if an interrupt has closed the channel.
+      LOG.warn("closing {} has failed: {}", path, e.getMessage());
       throw Failures.ofChannel(e, path);
     } finally {
       locks.closed();

@@ -13,6 +13,7 @@ import java.nio.channels.SeekableByteChannel;
 import java.nio.file.AccessMode;
 import java.nio.file.CopyOption;
 import java.nio.file.DirectoryStream;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileStore;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystemAlreadyExistsException;
@@ -137,7 +138,7 @@ public final class DistfsFileSystemProvider extends FileSystemProvider {
   public FileChannel newFileChannel(
       Path path, Set<? extends OpenOption> options, FileAttribute<?>... attributes)
       throws IOException {
-    return DistfsChannel.open(
+    return open(
         DistfsPath.cast(path), Options.Open.of(options), Options.mode(FILE_MODE, attributes), true);
   }
 
@@ -146,11 +147,19 @@ public final class DistfsFileSystemProvider extends FileSystemProvider {
   public SeekableByteChannel newByteChannel(
       Path path, Set<? extends OpenOption> options, FileAttribute<?>... attributes)
       throws IOException {
-    return DistfsChannel.open(
+    return open(
         DistfsPath.cast(path),
         Options.Open.of(options),
         Options.mode(FILE_MODE, attributes),
         false);
+  }
+
+  private static FileChannel open(
+      DistfsPath path, Options.Open how, int mode, boolean isInterruptible) throws IOException {
+    if (how.isExclusive() && path.endsWith(".")) {
+      throw new FileAlreadyExistsException(path.toString());
+    }
+    return DistfsChannel.open(path, how, mode, isInterruptible);
   }
 
   @Override
@@ -161,11 +170,12 @@ public final class DistfsFileSystemProvider extends FileSystemProvider {
 
   @Override
   public void createDirectory(Path directory, FileAttribute<?>... attributes) throws IOException {
-    tree(directory)
-        .makeNode(
-            DistfsPath.cast(directory),
-            FileType.DIRECTORY.modeBits() | Options.mode(DIRECTORY_MODE, attributes),
-            0);
+    Attributes _ =
+        tree(directory)
+            .makeNode(
+                DistfsPath.cast(directory),
+                FileType.DIRECTORY.modeBits() | Options.mode(DIRECTORY_MODE, attributes),
+                0);
   }
 
   @Override
@@ -174,7 +184,7 @@ public final class DistfsFileSystemProvider extends FileSystemProvider {
     if (attributes.length > 0) {
       throw new UnsupportedOperationException("a symbolic link takes no attributes at creation");
     }
-    tree(link).makeSymlink(DistfsPath.cast(link), DistfsPath.cast(target).bytes());
+    Attributes _ = tree(link).makeSymlink(DistfsPath.cast(link), DistfsPath.cast(target).bytes());
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.distfs.client.nio;
 
+import io.distfs.rules.inode.Permission;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.AttributeChange;
@@ -41,7 +42,13 @@ record PosixView(String name, DistfsPath path, boolean followsLinks)
       @Nullable FileTime modified, @Nullable FileTime accessed, @Nullable FileTime created)
       throws IOException {
     if (modified != null || accessed != null) {
-      set(_ -> AttributeChange.ofTimes(changeTo(accessed), changeTo(modified)));
+      set(
+          inode -> {
+            tree()
+                .permissions()
+                .require(inode, Permission.READ); // the JDK's provider opens the file
+            return AttributeChange.ofTimes(changeTo(accessed), changeTo(modified));
+          });
     }
   }
 

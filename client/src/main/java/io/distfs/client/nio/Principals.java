@@ -5,7 +5,6 @@ import io.distfs.shared.cache.LruMap;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.setting.SettingsOwner;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.attribute.GroupPrincipal;
 import java.nio.file.attribute.UserPrincipal;
 import java.nio.file.attribute.UserPrincipalLookupService;
@@ -13,9 +12,12 @@ import java.nio.file.attribute.UserPrincipalNotFoundException;
 import java.util.Collections;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Users and groups by the names that they have on this machine. Thread-safe; blocks. */
 final class Principals extends UserPrincipalLookupService {
+  private static final Logger LOG = LoggerFactory.getLogger(Principals.class);
   private static final int NAMES_MAX = 4096;
 
   private final Map<SettingsOwner, String> names =
@@ -36,7 +38,8 @@ final class Principals extends UserPrincipalLookupService {
         try {
           name = AccountNames.name(id);
         } catch (IOException e) {
-          throw new UncheckedIOException(e);
+          LOG.debug("getent is not available, so {} has no name", id, e);
+          name = Long.toString(id.id());
         }
         names.put(id, name);
       }

@@ -3,10 +3,12 @@ package io.distfs.client.nio;
 import io.distfs.client.vfs.Vfs;
 import io.distfs.rules.inode.Permission;
 import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.FileType;
+import io.distfs.shared.id.InodeId;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
@@ -138,20 +140,27 @@ final class Transfers {
   private static void duplicate(
       DistfsPath source, Attributes original, DistfsPath target, Options.Copy how)
       throws IOException {
-    switch (original.type()) {
-      case REGULAR -> copyContent(source, original, target);
-      case SYMLINK -> tree(target).makeSymlink(target, tree(source).readLink(source));
-      default -> tree(target).makeNode(target, original.mode(), original.rdev());
-    }
-    if (how.keepsAttributes()) {
-      copyAttributes(source, original, target);
+    try {
+      Map<ByteString, ByteString> xattrs =
+          how.keepsAttributes() ? userAttributes(tree(source).vfs(), original) : Map.of();
+      InodeId copy =
+          switch (original.type()) {
+            case REGULAR -> copyContent(source, original, target);
+            case SYMLINK -> tree(target).makeSymlink(target, tree(source).readLink(source)).inode();
+            default -> tree(target).makeNode(target, original.mode(), original.rdev()).inode();
+          };
+      if (how.keepsAttributes()) {
+        copyAttributes(original, xattrs, tree(target), copy);
+      }
+    } catch (FsException e) {
+      throw Failures.of(e, source.toString(), target.toString());
     }
   }
 
-  private static void copyContent(DistfsPath source, Attributes original, DistfsPath target)
+  private static InodeId copyContent(DistfsPath source, Attributes original, DistfsPath target)
       throws IOException {
     try (FileChannel from = DistfsChannel.open(source, Options.Open.of(Set.of()), 0, false)) {
-      FileChannel to =
+      DistfsChannel to =
           DistfsChannel.open(
               target,
               Options.Open.of(Set.of(StandardOpenOption.WRITE, StandardOpenOption.CREATE_NEW)),
@@ -159,6 +168,7 @@ final class Transfers {
               false);
       try (to) {
         long _ = from.transferTo(0, Long.MAX_VALUE, to);
+        return to.inode();
       } catch (IOException e) {
         try {
           tree(target).delete(target);
@@ -171,36 +181,24 @@ final class Transfers {
   }
 
   /** As with the JDK's provider, a user who may not give the copy away keeps it, and its mode. */
-  private static void copyAttributes(DistfsPath source, Attributes original, DistfsPath target)
-      throws IOException {
-    Map<ByteString, ByteString> xattrs =
-        original.type() == FileType.SYMLINK
-            ? Map.of()
-            : tree(source).at(source, true, _ -> userAttributes(tree(source).vfs(), original));
-    Tree tree = tree(target);
-    tree.change(
-        target,
-        false,
-        entry -> {
-          Attributes copy = entry.existing();
-          xattrs.forEach(
-              (name, value) ->
-                  tree.vfs().setXattr(copy.inode(), name, value, 0, tree.credentials()));
-          List<AttributeChange> changes = new ArrayList<>();
-          if (tree.permissions().mayGive(copy, original.uid(), original.gid())) {
-            changes.add(AttributeChange.ofOwner(original.uid(), original.gid()));
-            if (original.type() != FileType.SYMLINK) {
-              changes.add(AttributeChange.ofMode(original.permissions()));
-            }
-          }
-          changes.add(
-              AttributeChange.ofTimes(
-                  new AttributeChange.TimeChange.At(original.times().atime()),
-                  new AttributeChange.TimeChange.At(original.times().mtime())));
-          for (AttributeChange change : changes) {
-            Attributes _ = tree.vfs().setAttributes(copy.inode(), change, tree.credentials());
-          }
-        });
+  private static void copyAttributes(
+      Attributes original, Map<ByteString, ByteString> xattrs, Tree tree, InodeId copy) {
+    xattrs.forEach((name, value) -> tree.vfs().setXattr(copy, name, value, 0, tree.credentials()));
+    List<AttributeChange> changes = new ArrayList<>();
+    if (tree.permissions()
+        .mayGive(tree.vfs().getAttributes(copy), original.uid(), original.gid())) {
+      changes.add(AttributeChange.ofOwner(original.uid(), original.gid()));
+      if (original.type() != FileType.SYMLINK) {
+        changes.add(AttributeChange.ofMode(original.permissions()));
+      }
+    }
+    changes.add(
+        AttributeChange.ofTimes(
+            new AttributeChange.TimeChange.At(original.times().atime()),
+            new AttributeChange.TimeChange.At(original.times().mtime())));
+    for (AttributeChange change : changes) {
+      Attributes _ = tree.vfs().setAttributes(copy, change, tree.credentials());
+    }
   }
 
   private static Map<ByteString, ByteString> userAttributes(Vfs vfs, Attributes inode) {

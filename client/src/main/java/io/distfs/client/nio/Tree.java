@@ -50,6 +50,10 @@ final class Tree {
     void on(Entry entry) throws IOException;
   }
 
+  private interface Attempt<T> {
+    T run() throws IOException;
+  }
+
   Tree(DistfsFileSystem fileSystem, Vfs vfs, Caller caller) {
     this.fileSystem = fileSystem;
     this.vfs = vfs;
@@ -79,20 +83,13 @@ final class Tree {
   }
 
   <T> T at(DistfsPath path, boolean followsLinks, Work<T> work) throws IOException {
-    return at(path, null, followsLinks, work);
+    return retrying(path, null, () -> work.on(resolver.resolve(path.bytes(), followsLinks)));
   }
 
   void change(DistfsPath path, boolean followsLinks, Change change) throws IOException {
-    change(path, null, followsLinks, change);
-  }
-
-  private void change(
-      DistfsPath path, @Nullable DistfsPath other, boolean followsLinks, Change change)
-      throws IOException {
     Entry _ =
         at(
             path,
-            other,
             followsLinks,
             entry -> {
               change.on(entry);
@@ -100,12 +97,13 @@ final class Tree {
             });
   }
 
-  private <T> T at(DistfsPath path, @Nullable DistfsPath other, boolean followsLinks, Work<T> work)
+  /** The paths are for the exception. */
+  private <T> T retrying(DistfsPath path, @Nullable DistfsPath other, Attempt<T> attempt)
       throws IOException {
     for (int tries = 1; ; tries++) {
       fileSystem.requireOpen();
       try {
-        return work.on(resolver.resolve(path.bytes(), followsLinks));
+        return attempt.run();
       } catch (FsException e) {
         if (e.errno() != Errno.ESTALE || tries == TRIES_MAX) {
           throw Failures.of(e, path.toString(), other == null ? null : other.toString());
@@ -158,43 +156,38 @@ final class Tree {
   }
 
   /** Makes a directory or a special file; the mode has its type. */
-  void makeNode(DistfsPath path, int mode, long device) throws IOException {
-    change(
+  Attributes makeNode(DistfsPath path, int mode, long device) throws IOException {
+    return at(
         path,
         false,
-        entry -> {
-          Attributes _ =
-              vfs.makeNode(
-                  entry.parent().inode(), nameToAdd(entry), newMode(mode), device, credentials());
-        });
+        entry ->
+            vfs.makeNode(
+                entry.parent().inode(), nameToAdd(entry), newMode(mode), device, credentials()));
   }
 
-  void makeSymlink(DistfsPath link, ByteString target) throws IOException {
+  Attributes makeSymlink(DistfsPath link, ByteString target) throws IOException {
     if (target.length() == 0) {
       throw new NoSuchFileException(link.toString(), null, "the target is empty");
     }
-    change(
+    return at(
         link,
         false,
-        entry -> {
-          Attributes _ =
-              vfs.makeSymlink(entry.parent().inode(), nameToAdd(entry), target, credentials());
-        });
+        entry -> vfs.makeSymlink(entry.parent().inode(), nameToAdd(entry), target, credentials()));
   }
 
   void link(DistfsPath link, DistfsPath existing) throws IOException {
-    change(
-        existing,
-        link,
-        false,
-        source -> {
-          Attributes inode = source.existing();
-          Entry entry = resolver.resolve(link.bytes(), false);
-          FileName name = entry.freeName();
-          permissions.requireLinkable(inode);
-          permissions.requireAddition(entry);
-          Attributes _ = vfs.link(inode.inode(), entry.parent().inode(), name, credentials());
-        });
+    Attributes _ =
+        retrying(
+            link,
+            existing,
+            () -> {
+              Attributes inode = resolver.resolve(existing.bytes(), false).existing();
+              Entry entry = resolver.resolve(link.bytes(), false);
+              FileName name = entry.freeName();
+              permissions.requireLinkable(inode);
+              permissions.requireAddition(entry);
+              return vfs.link(inode.inode(), entry.parent().inode(), name, credentials());
+            });
   }
 
   FileName nameToAdd(Entry entry) {
@@ -246,24 +239,34 @@ final class Tree {
   }
 
   void rename(DistfsPath source, DistfsPath target, boolean replaces) throws IOException {
-    change(
-        source,
-        target,
-        false,
-        from -> {
-          Entry to = resolver.resolve(target.bytes(), false);
-          FileName name = from.ownName();
-          FileName newName = to.ownName();
-          if (requireRenamable(from, to)) {
-            vfs.rename(
-                from.parent().inode(),
-                name,
-                to.parent().inode(),
-                newName,
-                replaces ? 0 : Mutation.Rename.NO_REPLACE,
-                credentials());
-          }
-        });
+    Entry _ =
+        retrying(
+            source,
+            target,
+            () -> {
+              // rename(2) finds both directories before it looks at either name.
+              for (DistfsPath path : List.of(source, target)) {
+                Entry _ =
+                    resolver.resolve(DistfsPath.cast(path.resolveSibling(".")).bytes(), false);
+              }
+              Entry from = resolver.resolve(source.bytes(), false);
+              FileName name = from.ownName();
+              if (!target.endsWith(".") && !target.endsWith("..")) {
+                Attributes _ = from.existing();
+              }
+              Entry to = resolver.resolve(target.bytes(), false);
+              FileName newName = to.ownName();
+              if (requireRenamable(from, to)) {
+                vfs.rename(
+                    from.parent().inode(),
+                    name,
+                    to.parent().inode(),
+                    newName,
+                    replaces ? 0 : Mutation.Rename.NO_REPLACE,
+                    credentials());
+              }
+              return to;
+            });
   }
 
   /** In the order of rename(2). False for two names of one file, which both stay. */

@@ -1,7 +1,9 @@
 package io.distfs.csi.server;
 
 import io.distfs.shared.error.Reasons;
+import io.distfs.shared.file.DurableFile;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -30,7 +32,7 @@ public final class NodeDomain {
     node = ApiObject.node(System.getenv().getOrDefault("NODE", ""));
   }
 
-  /** For a new server. */
+  /** Reads the label. For a new server, this comes first. */
   void record() throws IOException {
     String domain =
         node.get().get("metadata") instanceof Map<?, ?> metadata
@@ -38,7 +40,10 @@ public final class NodeDomain {
                 && labels.get(label) instanceof String value
             ? value
             : "";
-    Files.writeString(kept, domain);
+    // A label may be missing for a while, as on a node that is being set up again.
+    if (!Files.exists(kept) || !(domain.isEmpty() || domain.equals(Files.readString(kept)))) {
+      DurableFile.replace(kept, domain.getBytes(StandardCharsets.UTF_8));
+    }
   }
 
   /** Adds the domain to the configuration, if this server has one. */

@@ -8,7 +8,7 @@ public enum HealthCode {
   BLOCKS_LOST(
       Severity.CRITICAL, "bring back a server that had them; 'distfs verify' names the files"),
   BLOCKS_LAST_COPY(Severity.CRITICAL, "stop no server until more are made"),
-  BLOCKS_DEGRADED(Severity.WARNING, "wait for the repair; 'distfs heal' hurries it"),
+  BLOCKS_DEGRADED(Severity.WARNING, "wait for the repair; 'distfs heal' runs it at once"),
   BLOCKS_UNCOUNTED(Severity.WARNING, "wait, and stop no server meanwhile"),
   BLOCKS_IN_ONE_DOMAIN(Severity.WARNING, "free space or add a server in another failure domain"),
   REPAIR_STALLED(Severity.WARNING, "start or add a server, or free space"),

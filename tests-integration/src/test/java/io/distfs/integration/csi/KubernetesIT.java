@@ -112,6 +112,10 @@ final class KubernetesIT {
         .doesNotContain("other-http");
     assertThat(cluster.run("kubectl exec distfs-server-0 -- distfs servers"))
         .containsPattern("(?s)(north.*){3}");
+    assertThat(
+            cluster.run(
+                "! release upgrade --set image.architecture=$([[ $(arch) == x86_64 ]] && echo arm64 || echo amd64)"))
+        .contains("this release runs on");
     assertThat(cluster.run("image")).matches("localhost/distfs:[0-9.]+-[0-9]{14}\\..+");
     assertThat(
             cluster.run(

@@ -43,6 +43,7 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.List;
@@ -210,6 +211,18 @@ class ProviderTest {
   }
 
   @Test
+  void transfersWithoutALimitConcatenateFiles() throws IOException {
+    try (FileChannel in = FileChannel.open(Files.writeString(here.resolve("in"), "ab"));
+        FileChannel out = FileChannel.open(here.resolve("out"), CREATE, WRITE)) {
+      assertThat(in.transferTo(0, Long.MAX_VALUE, out)).isEqualTo(2);
+      assertThat(in.transferTo(1, Long.MAX_VALUE, out)).isEqualTo(1);
+      assertThat(out.transferFrom(in, out.size(), Long.MAX_VALUE)).isEqualTo(2);
+      assertThat(in.position()).isEqualTo(2);
+    }
+    assertThat(Files.readString(there.resolve("out"))).isEqualTo("abbab");
+  }
+
+  @Test
   void filesMoveBetweenFilesystemsAndProviders(@TempDir Path local) throws IOException {
     FileTime time = FileTime.fromMillis(1_000_000);
     Path first = Files.setLastModifiedTime(Files.writeString(local.resolve("f"), "text"), time);
@@ -295,6 +308,12 @@ class ProviderTest {
                 assertThatThrownBy(() -> Files.write(here.resolve("f"), new byte[2 << 20]))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("quota"));
+    try (FileChannel channel =
+        FileChannel.open(here.resolve("f"), WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
+      ByteBuffer buffer = ByteBuffer.allocate(3 << 20);
+      assertThatThrownBy(() -> channel.write(buffer)).hasMessageContaining("quota");
+      assertThat(channel.position()).as("where a retry would write").isEqualTo(buffer.position());
+    }
     assertThat(Files.getFileStore(here)).isEqualTo(Files.getFileStore(here.getRoot()));
   }
 
