@@ -116,7 +116,8 @@ final class KubernetesIT {
             cluster.run(
                 "! release upgrade --set image.architecture=$([[ $(arch) == x86_64 ]] && echo arm64 || echo amd64)"))
         .contains("this release runs on");
-    assertThat(cluster.run("image")).matches("localhost/distfs:[0-9.]+-[0-9]{14}\\..+");
+    assertThat(cluster.run("helm template other $CHART -s templates/mount.yaml"))
+        .containsPattern("localhost/distfs:[0-9.]+-[0-9]{14}\\.");
     assertThat(
             cluster.run(
                 """
