@@ -123,9 +123,10 @@ final class KubernetesIT {
                 """
     release upgrade --set mount.config.block-cache=512MiB,mount.javaOptions=-Dprobe=given
     await eval '(($(pod mount name | wc -w) == 1))'
-    tr '\\0' ' ' <"/proc/$(kubectl exec ds/distfs-mount -- cat /tmp/serving)/cmdline"
+    '%s/bin/jcmd' "$(kubectl exec ds/distfs-mount -- cat /tmp/serving)" VM.command_line
     intact example
-    """))
+    """
+                    .formatted(System.getProperty("java.home"))))
         .contains("-Dprobe=given", "-Dsun.net.inetaddr.ttl=2");
   }
 
