@@ -206,7 +206,9 @@ final class DiagnosisIT {
     assertThat(eviction.join().text()).contains("Evicted");
     assertThat(waiter.waitFor()).isZero();
     awaitAsserted(() -> assertThat(mounts.other().point()).isNotEmptyDirectory());
-    assertThat(session(mounts.other()).get("session").asText()).isNotEqualTo(session);
+    // A listing needs no session; the mount opens the next one in the background.
+    awaitAsserted(
+        () -> assertThat(session(mounts.other()).get("session").asText()).isNotEqualTo(session));
   }
 
   @Test
