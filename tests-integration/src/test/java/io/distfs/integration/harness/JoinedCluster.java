@@ -196,18 +196,22 @@ public final class JoinedCluster implements AutoCloseable {
         new ArrayList<>(List.of(server.process().bin("distfs-mount"), point.toString()));
     words.addAll(List.of("-o", "key=" + key(host), "--log-file", point + ".log"));
     KeptLogs.watch(Path.of(point + ".log"));
-    Path pidFile = Path.of(point + ".pid");
-    words.addAll(List.of("--pid-file", pidFile.toString()));
+    words.addAll(List.of("--pid-file", point + ".pid"));
     words.addAll(List.of(options));
     Shell.ok(host.command(words));
     mounts.add(point);
+    trackDaemon(point);
+    return point;
+  }
+
+  /** Has {@link #close} end the mount's current daemon. Call it after a take-over. */
+  public void trackDaemon(Path mount) {
     try {
-      ProcessHandle.of(Long.parseLong(Files.readString(pidFile).strip()))
+      ProcessHandle.of(Long.parseLong(Files.readString(Path.of(mount + ".pid")).strip()))
           .ifPresent(mountProcesses::add);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return point;
   }
 
   /** Ends what still runs, and unmounts. */

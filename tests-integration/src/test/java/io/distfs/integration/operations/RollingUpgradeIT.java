@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("full")
 class RollingUpgradeIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
+  private static final int CLIENT_HOST = 4;
 
   /** The settings under test, each with the class that its files end up in. */
   private static final Map<String, String> CLASSES =
@@ -65,12 +66,64 @@ class RollingUpgradeIT {
     clusterUpgradesAndRollsBackUntilTheLevelIsRaised(released);
   }
 
-  private void clusterUpgradesAndRollsBackUntilTheLevelIsRaised(ReleasedBuild released)
-      throws IOException {
+  /** Administrators upgrade a client before its servers, after them, or not at all. */
+  @Test
+  void mountsOfTheLastReleaseAreTakenOver() throws IOException {
+    Server first = startCluster(ReleasedBuild.V0_3_0);
+    Path unchanged = cluster.mount(first, 3);
+    Path early = cluster.mount(first, CLIENT_HOST);
+    Path late = cluster.mount(first, CLIENT_HOST);
+
+    SteadyWriter writer = new SteadyWriter(unchanged, "old");
+    try (writer) {
+      takeOverUnderLoad(early, unchanged);
+      roll(Checkout::bin, List.of(writer));
+      cluster.distfs(first, "upgrade", "--now");
+      awaitLevel(FeatureLevel.HIGHEST);
+      takeOverUnderLoad(late, unchanged);
+      writer.awaitProgress();
+    }
+
+    cluster.distfs(first, "verify");
+    for (Path mount : List.of(unchanged, early, late)) {
+      writer.verifyThrough(mount);
+      assertThat(Files.readAllLines(Path.of(mount + ".log")))
+          .filteredOn(line -> line.matches(".* session \\d+ opened"))
+          .hasSize(1);
+    }
+  }
+
+  /** The script holds open files, mappings and locks, and checks them through the other mount. */
+  private void takeOverUnderLoad(Path mount, Path other) throws IOException {
+    String output =
+        hosts
+            .host(CLIENT_HOST)
+            .ok(
+                "python3",
+                Checkout.file("tests-integration/src/test/resources/tools/take_over.py").toString(),
+                "upgrade",
+                "1",
+                Checkout.bin("distfs-mount"),
+                mount + ".pid",
+                mount.toString(),
+                other.toString());
+    cluster.trackDaemon(mount);
+
+    assertThat(output).contains("took over from 0.3.0");
+    Files.move(mount.resolve("upgrade"), mount.resolve(mount.getFileName()));
+  }
+
+  private Server startCluster(ReleasedBuild released) {
     servers.forEach(server -> server.process().install(released::bin));
     Server first = cluster.begin(servers.getFirst());
     servers.subList(1, 3).forEach(server -> cluster.join(first, server));
     cluster.awaitWhole(first, 3);
+    return first;
+  }
+
+  private void clusterUpgradesAndRollsBackUntilTheLevelIsRaised(ReleasedBuild released)
+      throws IOException {
+    Server first = startCluster(released);
     Path oldMount = cluster.mount(first, 3);
     writeArchive(oldMount);
     first.process().install(Checkout::bin);
