@@ -1,6 +1,7 @@
 package io.distfs.mount.direct;
 
 import io.distfs.client.journal.StateJournal;
+import io.distfs.mount.point.SystemCalls;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.libc.LibC;
@@ -9,6 +10,8 @@ import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * An open /dev/fuse: one read takes one request, one write gives one answer or notification.
@@ -17,8 +20,11 @@ import java.lang.invoke.MethodHandle;
 final class Device {
   static final String PATH = "/dev/fuse";
 
+  private static final Logger LOG = LoggerFactory.getLogger(Device.class);
+
   private static final int O_RDWR = 2;
   private static final int O_CLOEXEC = 02000000;
+  private static final int O_PATH = 010000000;
 
   private static final MethodHandle OPEN =
       LibC.variadic(
@@ -30,8 +36,6 @@ final class Device {
           ValueLayout.JAVA_LONG, ValueLayout.JAVA_INT, ValueLayout.ADDRESS, ValueLayout.JAVA_LONG);
   private static final MethodHandle READ = LibC.function("read", TRANSFER);
   private static final MethodHandle WRITE = LibC.function("write", TRANSFER);
-  private static final MethodHandle CLOSE =
-      LibC.function("close", FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
 
   private static final MethodHandle READV = LibC.function("readv", TRANSFER);
 
@@ -124,12 +128,24 @@ final class Device {
     }
   }
 
-  /** Closes it: where the filesystem is still mounted, its users get ENOTCONN from then on. */
+  /**
+   * Closes it: where the filesystem is still mounted, its users get ENOTCONN from then on. Its
+   * number stays taken, by a descriptor on which reads and writes fail with EBADF. Otherwise a late
+   * notification or reply could land in the next file that is opened, such as a rescue file.
+   */
   void close() {
-    try (Arena arena = Arena.ofConfined()) {
-      int _ = (int) CLOSE.invokeExact(LibC.state(arena), descriptor);
-    } catch (Throwable e) {
-      throw thrown(e);
+    int placeholder;
+    try {
+      placeholder = SystemCalls.call("open", "/", O_PATH | O_CLOEXEC);
+    } catch (FsException e) {
+      LOG.warn("the descriptor number of {} cannot be reserved: {}", PATH, e.getMessage());
+      SystemCalls.close(descriptor);
+      return;
+    }
+    try {
+      SystemCalls.call("dup3", placeholder, descriptor, O_CLOEXEC);
+    } finally {
+      SystemCalls.close(placeholder);
     }
   }
 

@@ -155,7 +155,7 @@ final class Notifications implements KernelCache, AutoCloseable {
       message.set(JAVA_INT, OUT_HEADER.byteSize() + FLAGS, EXPIRE_ONLY);
       MemorySegment.copy(name, 0, message, JAVA_BYTE, first, name.length);
       int refused = device.write(LibC.state(arena), message, bytes);
-      if (refused != 0 && refused != Errno.ENOENT.number()) {
+      if (isUnexpected(refused)) {
         LOG.warn(
             "a dentry in inode {} was not expired: {}",
             nodes.ids().inode(parent),
@@ -198,11 +198,16 @@ final class Notifications implements KernelCache, AutoCloseable {
       message.set(JAVA_LONG, OUT_HEADER.byteSize() + OFFSET, offset);
       message.set(JAVA_LONG, OUT_HEADER.byteSize() + RANGE, length);
       int refused = device.write(LibC.state(arena), message, bytes);
-      if (refused != 0 && refused != Errno.ENOENT.number()) {
+      if (isUnexpected(refused)) {
         LOG.warn(
             "inode {} was not invalidated: {}", nodes.ids().inode(node), Errno.of(refused).words());
       }
       return refused == 0;
     }
+  }
+
+  /** ENOENT: the kernel does not know the inode. EBADF: the mount has ended. */
+  private static boolean isUnexpected(int errno) {
+    return errno != 0 && errno != Errno.ENOENT.number() && errno != Errno.EBADF.number();
   }
 }
