@@ -195,6 +195,8 @@ final class Claimer implements ClaimWalk.Owner {
     sendAndWait(wanted);
     if (inodes.stream().noneMatch(leases::isHeld)) {
       record(updates::refused);
+    } else if (wanted.size() - recallsLeft.get() > 1) {
+      record(_ -> updates.recalled());
     }
   }
 

@@ -30,6 +30,7 @@ final class UpdatePredictor {
   private final Set<InodeId> unused = new HashSet<>();
 
   private int usedCount;
+  private boolean hasRecalled;
   private boolean changesDirectories;
   private long lastNanos;
 
@@ -50,7 +51,11 @@ final class UpdatePredictor {
       firstOfRun.clear();
       usedCount = 0;
       changesDirectories = false;
+    } else if (hasRecalled && usedCount <= 1) {
+      // At most the inode that caused the claim was changed: other mounts lost the rest in vain.
+      backoff.start(nowNanos);
     }
+    hasRecalled = false;
     lastNanos = nowNanos;
     changesDirectories |= type == FileType.DIRECTORY;
     if (firstOfRun.size() < RUN_MIN) {
@@ -74,6 +79,11 @@ final class UpdatePredictor {
   void claiming(List<InodeId> inodes) {
     unused.clear();
     unused.addAll(inodes);
+  }
+
+  /** The claim has asked other mounts to give up cached inodes. */
+  void recalled() {
+    hasRecalled = true;
   }
 
   /** The claim brought no lease. */

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -193,6 +194,17 @@ class SharingCountsTest {
     assertThat(pair.recallRounds()).isZero();
     assertThat(pair.commits()).isEqualTo(2 * TURNS);
     assertThat(pair.queries()).isLessThanOrEqualTo(2 * TURNS);
+  }
+
+  @Test
+  void changesInRandomOrderCostAboutOneCommitEach(SimulatedNetwork network) {
+    Pair pair = new Pair(network);
+    List<InodeId> files = new ArrayList<>(pair.sharedTree());
+    Collections.shuffle(files, new Random(1));
+
+    chmod(pair.first, files.subList(0, TURNS));
+
+    assertThat(pair.commits()).isLessThanOrEqualTo(TURNS + TURNS / 10);
   }
 
   @Test
