@@ -176,7 +176,7 @@ final class FileWrites {
     try {
       long size = vfs.getAttributes(inode).size();
       if (file.pages.mayExceedSize(size)) {
-        kernel.raiseSizeInChange(inode, size, false);
+        kernel.raiseSizeOutsideRead(inode, size, false);
       }
     } catch (FsException e) {
       LOG.warn("the kernel may truncate inode {} to a stale size: {}", inode, e.getMessage());
@@ -215,7 +215,7 @@ final class FileWrites {
   void refreshSize(Vfs.OpenFile handle, CachedFile file, long end, long lockedEnd) {
     long size = vfs.lastKnownSize(handle);
     if (size > end && file.pages.mayExceedSize(size) && vfs.hasLeases()) {
-      kernel.raiseSizeInChange(handle.inode(), size, size <= lockedEnd);
+      kernel.raiseSizeOutsideRead(handle.inode(), size, size <= lockedEnd);
     }
   }
 

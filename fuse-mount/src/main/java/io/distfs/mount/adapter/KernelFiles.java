@@ -97,7 +97,7 @@ public final class KernelFiles implements AutoCloseable {
 
   /** For {@link Vfs#onInvalidate}. */
   public InvalidationListener listener() {
-    return new LockedPages(vfs, policy, notifier, leased, reads);
+    return new LockedPages(vfs, policy, notifier, leased, reads, files);
   }
 
   /** How long the kernel may cache what it is told. All attributes in responses must pass it. */

@@ -167,10 +167,10 @@ final class KernelNotifier implements AutoCloseable {
   }
 
   /**
-   * As {@link #raiseSize} during a change. The notification may outlast the change and overtake a
-   * read, so it counts as an invalidation.
+   * As {@link #raiseSize} for a change or a lock. The notification may overtake a read, so it
+   * counts as an invalidation.
    */
-  void raiseSizeInChange(InodeId inode, long size, boolean isOwnPage) {
+  void raiseSizeOutsideRead(InodeId inode, long size, boolean isOwnPage) {
     CachedFile file = mayGrow(inode, size);
     sendAndLinger(
         isOwnPage ? OWN_PAGE_NANOS : ShortReads.SETTLE_NANOS,

@@ -13,11 +13,14 @@ import java.util.OptionalLong;
  * to them now. Thread-safe.
  */
 final class LockedPages implements InvalidationListener {
+  private static final int UNKNOWN_THREAD = 0;
+
   private final Vfs vfs;
   private final PageCachePolicy policy;
   private final KernelNotifier kernel;
   private final LeasedKernel leased;
   private final PageReads reads;
+  private final CachedFiles files;
 
   /** Of the files of a filesystem. */
   LockedPages(
@@ -25,7 +28,9 @@ final class LockedPages implements InvalidationListener {
       PageCachePolicy policy,
       KernelNotifier kernel,
       LeasedKernel leased,
-      PageReads reads) {
+      PageReads reads,
+      CachedFiles files) {
+    this.files = files;
     this.reads = reads;
     this.leased = leased;
     this.vfs = vfs;
@@ -42,6 +47,28 @@ final class LockedPages implements InvalidationListener {
       policy.dropping(now);
       kernel.drop(inode, true);
       policy.dropped(now);
+    }
+    raiseSize(inode, now.size());
+  }
+
+  /**
+   * Brings the kernel's size up to what another mount has written. A read would ask for it, but the
+   * kernel ignores the response if an invalidation overtakes it, and every other program's lock
+   * sends one. The read would then end at the old size.
+   */
+  private void raiseSize(InodeId inode, long size) {
+    CachedFile file = files.find(inode);
+    // A change in flight may be what has extended the file, and it raises the size itself.
+    if (file == null || file.ask(ShortReads::hasChanges) || !file.pages.mayExceedSize(size)) {
+      return;
+    }
+    file.pending.awaitBeforeAttributes(UNKNOWN_THREAD, size);
+    // Unlike attributes, the notification would leave the padding of the old last page in place.
+    kernel.dropBriefly(inode, file.pages.summary().sizeMin(), PageSet.END);
+    kernel.raiseSizeOutsideRead(inode, size, false);
+    long sizeNow = vfs.getAttributes(inode).size();
+    if (sizeNow < size) {
+      kernel.dropBriefly(inode, sizeNow, PageSet.END); // the padding of a truncation meanwhile
     }
   }
 

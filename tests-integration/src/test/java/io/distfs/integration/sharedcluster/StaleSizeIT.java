@@ -1,5 +1,6 @@
 package io.distfs.integration.sharedcluster;
 
+import static io.distfs.integration.syscall.Flags.F_RDLCK;
 import static io.distfs.integration.syscall.Flags.F_UNLCK;
 import static io.distfs.integration.syscall.Flags.F_WRLCK;
 import static io.distfs.integration.syscall.Flags.O_APPEND;
@@ -137,6 +138,20 @@ final class StaleSizeIT {
       case WRITE -> Data.pwrite(tables.getFirst(), header(1), 0);
       case FALLOCATE -> Data.fallocate(tables.getFirst(), 0, 0, HEADER_BYTES);
     }
+
+    List<Integer> pipe = Descriptors.pipe();
+    assertThat(Data.sendfile(pipe.getLast(), tables.getFirst(), 10_000, 100)).isEqualTo(6);
+    assertThat(Data.readText(pipe.getFirst(), 100)).isEqualTo("record");
+  }
+
+  /** Here another program's lock would overtake the refresh. */
+  @Test
+  void aLockBringsTheCachedSizeUpToDate() {
+    List<Integer> tables = openOnBoth("table", O_RDWR);
+    Data.pwrite(tables.getFirst(), header(0), 0);
+    Data.pwrite(tables.getLast(), "record", 10_000);
+
+    Locks.setLockWait(tables.getFirst(), F_RDLCK, 0, 0);
 
     List<Integer> pipe = Descriptors.pipe();
     assertThat(Data.sendfile(pipe.getLast(), tables.getFirst(), 10_000, 100)).isEqualTo(6);
