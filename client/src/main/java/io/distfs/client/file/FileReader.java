@@ -44,10 +44,12 @@ final class FileReader {
 
   private final FileParts parts;
   private final MapSource prefetched;
+  private final ReadFailureLog failures;
 
   FileReader(FileParts parts, MapSource prefetched) {
     this.prefetched = prefetched;
     this.parts = parts;
+    this.failures = new ReadFailureLog(parts.clock());
   }
 
   /**
@@ -56,6 +58,18 @@ final class FileReader {
    * @param window null for a sequential reader without readahead
    */
   int read(OpenInode file, long offset, ByteBuffer destination, @Nullable ReadWindow window) {
+    try {
+      return readWithRetries(file, offset, destination, window);
+    } catch (FsException e) {
+      if (e.errno() == Errno.EIO) {
+        failures.add(e);
+      }
+      throw e;
+    }
+  }
+
+  private int readWithRetries(
+      OpenInode file, long offset, ByteBuffer destination, @Nullable ReadWindow window) {
     int position = destination.position();
     boolean sequential = window == null || window.onRead(offset, destination.remaining());
     int attempt = 0;

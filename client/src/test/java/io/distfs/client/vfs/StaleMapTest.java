@@ -3,6 +3,9 @@ package io.distfs.client.vfs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.distfs.client.fake.FakeCluster;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -10,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** Repair moves replicas without changing the file, so a client's cached map can list old ones. */
 final class StaleMapTest {
@@ -57,6 +61,28 @@ final class StaleMapTest {
     cluster.blocks.hangsReads = true;
     TestClient.assertErrno(Errno.EIO, () -> client.read(file, 300_000, 4096));
     assertThat(cluster.blocks.hungMillis.get()).isLessThan(3000);
+  }
+
+  @Test
+  void causeOfRepeatedErrorsIsLoggedOnce() {
+    List.of(1, 2, 3).forEach(cluster.blocks::corrupt);
+    var log = (Logger) LoggerFactory.getLogger("io.distfs.client.file.ReadFailureLog");
+    ListAppender<ILoggingEvent> lines = new ListAppender<>();
+    lines.start();
+    log.addAppender(lines);
+    try {
+      TestClient.assertErrno(Errno.EIO, () -> client.read(file, 0, CONTENT.length));
+      TestClient.assertErrno(Errno.EIO, () -> client.read(file, 0, CONTENT.length));
+    } finally {
+      log.detachAppender(lines);
+    }
+
+    assertThat(lines.list)
+        .filteredOn(line -> line.getThreadName().equals(Thread.currentThread().getName()))
+        .extracting(ILoggingEvent::getFormattedMessage)
+        .singleElement()
+        .asString()
+        .contains("inode " + file.inode() + " at offset 0", "checksum");
   }
 
   /** A page fault keeps waiting only if it sees that cause. */
