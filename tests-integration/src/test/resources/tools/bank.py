@@ -8,14 +8,28 @@ the balances add up to nothing, and each balance is what the rows say. A worker 
 committed rows by count, and none may be missing at the end.
 """
 
+import ctypes
 import multiprocessing
 import random
-import sqlite3
 import sys
 import time
 
 ACCOUNTS = 50
 BUSY_SECONDS = 60
+SQLITE_CONFIG_LOG = 16
+SQLITE_CORRUPT = 11
+
+
+@ctypes.CFUNCTYPE(None, ctypes.c_void_p, ctypes.c_int, ctypes.c_char_p)
+def log_corruption(_, code, message):
+    """SQLITE_CORRUPT can mean a wrong page, a wrong size or EIO. Only this log has the check's line."""
+    if code & 0xFF == SQLITE_CORRUPT:
+        print(time.strftime("%H:%M:%S"), message.decode(), file=sys.stderr)
+
+
+# The import initializes the library, after which it refuses this option.
+ctypes.CDLL("libsqlite3.so.0").sqlite3_config(SQLITE_CONFIG_LOG, log_corruption, None)
+import sqlite3
 
 
 def connect(path, mode):
