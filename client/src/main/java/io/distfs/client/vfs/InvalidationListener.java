@@ -44,7 +44,7 @@ public interface InvalidationListener {
    * As {@link #recalled}, for a change that leaves the content alone. The content of an open file
    * may stay cached until the next {@link #recalled}.
    *
-   * @return empty if there is no such content; {@link #recalled} is then called instead
+   * @return empty if no content is to stay; {@link #recalled} is then called instead
    */
   default OptionalLong attributesRecalled(InodeId inode) {
     return OptionalLong.empty();

@@ -88,7 +88,9 @@ final class LeasedKernel {
 
   /** As {@link io.distfs.client.vfs.InvalidationListener#attributesRecalled}. ETIMEDOUT. */
   OptionalLong attributesRecalled(InodeId inode) {
-    return files.find(inode) != null
+    CachedFile file = files.find(inode);
+    // A shielded read needs a lease to end, and only a recall of the pages can lend it one.
+    return file != null && file.shielded.isEmpty()
         ? OptionalLong.of(invalidateAttributes(inode))
         : OptionalLong.empty();
   }

@@ -40,6 +40,10 @@ final class LockedPages implements InvalidationListener {
 
   @Override
   public void invalidated(InodeId inode, boolean isLost) {
+    CachedFile file = files.find(inode);
+    if (file != null) {
+      file.shielded.awaitBeforeInvalidation();
+    }
     Attributes now = vfs.getAttributes(inode);
     if (!isLost && policy.isCurrent(now)) {
       kernel.attributesChanged(inode);

@@ -13,12 +13,15 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * The reads of one file that the kernel might not repeat. They cannot be refused, so nothing may
- * overtake them: see {@link ShortReads}. Attributes wait for them, and so does a recall, which
- * lends them its lease. Thread-safe.
+ * overtake them: see {@link ShortReads}. Attributes and locks wait for them, and so does a recall,
+ * which lends them its lease. Thread-safe.
  */
 final class ShieldedReads {
   /** Longer than a read usually waits for a lease. */
   private static final Duration READ_MAX = Duration.ofSeconds(1);
+
+  /** Another mount's change waits so long for a slow read. */
+  private static final Duration INVALIDATION_DELAY_MAX = Duration.ofNanos(ShortReads.SETTLE_NANOS);
 
   /** Each served read costs a recall another invalidation, which may meet the next read. */
   private static final int ROUNDS_MAX = 3;
@@ -57,30 +60,55 @@ final class ShieldedReads {
    * Waits for the reads within a size. A caller that takes it would wait for their pages anyway.
    */
   void awaitWithin(long size) {
+    await(size, READ_MAX);
+  }
+
+  /**
+   * An invalidation overtakes the reads in flight at once, even if it then waits for their pages.
+   */
+  void awaitBeforeInvalidation() {
+    await(PageSet.END, INVALIDATION_DELAY_MAX);
+  }
+
+  private void await(long size, Duration limit) {
     CompletableFuture<?>[] ends =
         reads.stream()
             .filter(read -> read.offset < size)
             .map(Read::over)
             .toArray(CompletableFuture<?>[]::new);
-    Waiting.upTo(CompletableFuture.allOf(ends), READ_MAX);
+    Waiting.upTo(CompletableFuture.allOf(ends), limit);
   }
 
   /** Runs a recall's invalidation of all pages, and repeats it if a read was served meanwhile. */
   void recall(Runnable invalidation) {
     for (int number = 1; number < ROUNDS_MAX; number++) {
-      Round own = new Round();
-      begin(own);
-      boolean hasServed;
-      try {
-        invalidation.run();
-      } finally {
-        hasServed = end(own);
-      }
-      if (!hasServed) {
+      finishReads();
+      if (!lendLeaseDuring(invalidation)) {
         return;
       }
     }
+    finishReads();
     invalidation.run();
+  }
+
+  /** The caller's invalidation removes what they get. */
+  private void finishReads() {
+    if (!isEmpty()) {
+      boolean _ = lendLeaseDuring(this::awaitBeforeInvalidation);
+    }
+  }
+
+  /** Returns whether a read has borrowed it. */
+  private boolean lendLeaseDuring(Runnable step) {
+    Round own = new Round();
+    begin(own);
+    boolean hasServed;
+    try {
+      step.run();
+    } finally {
+      hasServed = end(own);
+    }
+    return hasServed;
   }
 
   private void begin(Round own) {

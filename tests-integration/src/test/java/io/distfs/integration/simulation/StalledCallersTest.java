@@ -10,11 +10,14 @@ import io.distfs.client.vfs.Vfs;
 import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.runtime.Scheduler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +39,13 @@ class StalledCallersTest {
     LOCAL_APPEND
   }
 
+  /** What makes the mount send an invalidation. */
+  enum Disturbance {
+    TRUNCATION,
+    CHANGE_OF_MODE,
+    LOCK
+  }
+
   /** A file of three bytes, one mount's kernel, and another mount that changes the file. */
   private record Log(InodeId id, KernelConnection kernel, CrowdMember other) {
     void append() {
@@ -49,7 +59,11 @@ class StalledCallersTest {
     }
 
     void truncate(long size) {
-      var _ = other.call(vfs -> vfs.setAttributes(id, null, AttributeChange.ofSize(size), ROOT));
+      change(AttributeChange.ofSize(size));
+    }
+
+    void change(AttributeChange change) {
+      var _ = other.call(vfs -> vfs.setAttributes(id, null, change, ROOT));
     }
 
     /** Returns when the call has stalled for the first time. */
@@ -68,13 +82,17 @@ class StalledCallersTest {
   }
 
   private void withLog(SimulatedNetwork network, Consumer<Log> test) {
+    withLog(network, UnaryOperator.identity(), test);
+  }
+
+  private void withLog(SimulatedNetwork network, UnaryOperator<Vfs> wrapper, Consumer<Log> test) {
     Cluster cluster = Cluster.started(network, directory, "session_seconds 20");
     CrowdMember other = new CrowdMember(cluster, 0, CrowdMember.Type.MOUNT);
     InodeId id = other.create(InodeId.ROOT, "log");
     new CrowdMember(cluster, 1, CrowdMember.Type.WITHOUT_LEASES)
         .run(
             vfs -> {
-              KernelConnection kernel = new KernelConnection(vfs, Linux.V7_3);
+              KernelConnection kernel = new KernelConnection(wrapper.apply(vfs), Linux.V7_3);
               vfs.onInvalidate(kernel.listener);
               Cluster.sleep(Duration.ofSeconds(3)); // until it gets leases
               test.accept(new Log(id, kernel, other));
@@ -137,6 +155,59 @@ class StalledCallersTest {
           truncation.join();
           assertThat(bytes).startsWith(9).doesNotContain(0);
         });
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void anInvalidationWaitsForASlowShortReadThatCannotBeRefused(
+      Disturbance disturbance, SimulatedNetwork network) {
+    CompletableFuture<Void> isReading = new CompletableFuture<>();
+    withLog(
+        network,
+        vfs -> withSlowFirstRead(vfs, isReading),
+        log -> {
+          KernelFile file = new KernelFile(log.kernel, log.id, READ_WRITE, STALLED);
+          KernelFile locker = new KernelFile(log.kernel, log.id, READ_WRITE, READER);
+          log.truncate(2);
+          // This leaves the cached size at 3, and the page present without content.
+          new KernelChanges(file).write(0, new byte[] {9}, () -> {});
+          Cluster.sleep(Duration.ofSeconds(1));
+          CompletableFuture<Void> other =
+              Cluster.inThread(
+                  Scheduler.current(),
+                  "other",
+                  () -> {
+                    isReading.join();
+                    switch (disturbance) {
+                      case TRUNCATION -> log.truncate(1);
+                      case CHANGE_OF_MODE -> log.change(AttributeChange.ofMode(0));
+                      case LOCK -> locker.lockBriefly();
+                    }
+                  });
+
+          byte[] bytes = new KernelReads(file).read(0, 3);
+
+          other.join();
+          assertThat(bytes).startsWith(9).doesNotContain(0);
+        });
+  }
+
+  /** The read outlasts the time for which a recall waits for any read. */
+  private static Vfs withSlowFirstRead(Vfs vfs, CompletableFuture<Void> isReading) {
+    return (Vfs)
+        Proxy.newProxyInstance(
+            Vfs.class.getClassLoader(),
+            new Class<?>[] {Vfs.class},
+            (_, method, arguments) -> {
+              if (method.getName().equals("read") && isReading.complete(null)) {
+                Cluster.sleep(Duration.ofMillis(80));
+              }
+              try {
+                return method.invoke(vfs, arguments);
+              } catch (InvocationTargetException e) {
+                throw e.getCause();
+              }
+            });
   }
 
   @Test
