@@ -55,7 +55,7 @@ final class FileSync {
   }
 
   void sync(OpenDescriptor descriptor) {
-    if (behind.isUsed()) {
+    if (coversAllFiles()) {
       var _ = buffered.empty(descriptor.file()); // who has another file open hears of its loss
       behind.commit();
     } else {
@@ -68,10 +68,15 @@ final class FileSync {
   }
 
   void syncNames() {
-    if (behind.isUsed()) {
+    if (coversAllFiles()) {
       emptyBuffers();
       behind.commit();
     }
+  }
+
+  /** Under leases, also without write-behind: the writes to open files are still buffered then. */
+  private boolean coversAllFiles() {
+    return behind.leases().areRequired();
   }
 
   void syncClosed() {

@@ -148,8 +148,8 @@ public final class Files {
   }
 
   /**
-   * fsync(2): returns when everything written before is durable, and with write-behind all else
-   * that was changed here; throws what failed, once.
+   * fsync(2): returns when everything written before is durable, and under leases all else that was
+   * changed here; throws what failed, once.
    */
   public void sync(OpenDescriptor descriptor) {
     sync.sync(descriptor);

@@ -45,7 +45,8 @@ final class CrowdMember {
     MOUNT,
     WITHOUT_LEASES,
     /** Its keep-alives carry no orphan position, as those of version 0.3. */
-    OLD_MOUNT
+    OLD_MOUNT,
+    WITHOUT_WRITE_BEHIND
   }
 
   /** Returns when it is connected. */
@@ -68,7 +69,8 @@ final class CrowdMember {
     if (type == Type.OLD_MOUNT) {
       rpc.rewrite = CrowdMember::withoutPosition;
     }
-    var connected = new SimulatedKernel(SimulatedMount.connect(cluster, rpc, true), Duration.ZERO);
+    Vfs vfs = SimulatedMount.connect(cluster, rpc, type != Type.WITHOUT_WRITE_BEHIND);
+    var connected = new SimulatedKernel(vfs, Duration.ZERO);
     if (type != Type.WITHOUT_LEASES) {
       connected.vfs.onInvalidate(connected);
     }
