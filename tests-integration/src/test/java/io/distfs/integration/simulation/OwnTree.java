@@ -84,6 +84,18 @@ final class OwnTree {
   }
 
   void run(Step step) {
+    try {
+      carryOut(step);
+    } catch (FsException e) {
+      // The session has ended during the call, and the creation of the file was lost with it.
+      if (e.errno() == Errno.ENOENT && owner.hasLostSession() && model.mayHaveLostAName()) {
+        throw new SharedFiles.Abandoned();
+      }
+      throw e;
+    }
+  }
+
+  private void carryOut(Step step) {
     String file = "f" + (step.target() + step.detail() % 2) % FILES;
     String other = "f" + (step.target() + 2 + step.detail() % 2) % FILES;
     RandomGenerator random = step.random();

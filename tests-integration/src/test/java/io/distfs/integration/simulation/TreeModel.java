@@ -70,6 +70,15 @@ final class TreeModel {
     return firstInDoubt() == 0;
   }
 
+  /** Whether a change that is in doubt has added a name. */
+  boolean mayHaveLostAName() {
+    int first = firstInDoubt();
+    return first == 0
+        || versions.stream()
+            .skip(first - 1L)
+            .anyMatch(one -> !one.files.keySet().containsAll(files().keySet()));
+  }
+
   /** Whether it has all changes that were acknowledged. */
   boolean isWhole(Map<String, byte[]> found) {
     return equal(found, files(), unsettled);
