@@ -326,18 +326,20 @@ final class LocalBlocksTest {
         .put(one.block(), new BlockLocate.Place(one.block(), "/nowhere", PLACE, good.checksums()));
     two.blocks.places(2).put(one.block(), good);
     try (LocalBlocks locals = new LocalBlocks(two, two::map, clock, new ServerHealth(clock))) {
-      await().until(() -> tried(locals, both, two));
-      Deadline deadline = Deadline.in(clock, Duration.ofSeconds(30));
-      try (BlockRange range = locals.read(both, 0, 10, deadline)) {
-        assertThat(range).isNotNull();
-      }
+      // Until the host is known to be this machine, a read may pass over the first server. A block
+      // that neither server has finds that out without setting one aside.
+      BlockInfo absent = block(3);
+      await().until(() -> !isRead(locals, absent) && two.blocks.locates.get() > 0);
+
+      assertThat(isRead(locals, both)).as("the first server's file is not there").isFalse();
+      assertThat(isRead(locals, both)).as("the second server's file is").isTrue();
     }
   }
 
-  private boolean tried(LocalBlocks locals, BlockInfo block, FakeCluster servers) {
-    BlockRange range = locals.read(block, 0, 10, Deadline.in(clock, Duration.ofSeconds(30)));
-    assertThat(range).as("the first server's file is not there").isNull();
-    return servers.blocks.locates.get() > 0;
+  private boolean isRead(LocalBlocks locals, BlockInfo block) {
+    try (BlockRange range = locals.read(block, 0, 10, Deadline.in(clock, Duration.ofSeconds(30)))) {
+      return range != null;
+    }
   }
 
   @Test
