@@ -58,7 +58,8 @@ final class LockedPages implements InvalidationListener {
   /**
    * Brings the kernel's size up to what another mount has written. A read would ask for it, but the
    * kernel ignores the response if an invalidation overtakes it, and every other program's lock
-   * sends one. The read would then end at the old size.
+   * sends one. The read would then end at the old size. A stat(2) could return that size too, while
+   * another thread applies the new attributes.
    */
   private void raiseSize(InodeId inode, long size) {
     CachedFile file = files.find(inode);
