@@ -512,7 +512,6 @@
             <excludedGroups>${distfs.excludedTags}</excludedGroups>
             <forkCount>${distfs.testForks}</forkCount>
             <systemPropertyVariables>
-              <distfs.fork>${surefire.forkNumber}</distfs.fork>
               <distfs.root>${distfs.root}</distfs.root>
             </systemPropertyVariables>
             <properties>

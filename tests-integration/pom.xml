@@ -127,9 +127,6 @@
             <JAVA_HOME>${java.home}</JAVA_HOME>
             <DISTFS_JAVA_OPTS>${distfs.launcherOptions}</DISTFS_JAVA_OPTS>
           </environmentVariables>
-          <systemPropertyVariables>
-            <distfs.fork>${surefire.forkNumber}</distfs.fork>
-          </systemPropertyVariables>
         </configuration>
         <executions>
           <execution>

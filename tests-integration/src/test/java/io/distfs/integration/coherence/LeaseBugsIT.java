@@ -2,6 +2,7 @@ package io.distfs.integration.coherence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distfs.integration.harness.Checkout;
 import io.distfs.integration.harness.Shell;
 import io.distfs.integration.harness.SourceEdit;
 import java.io.File;
@@ -41,7 +42,7 @@ final class LeaseBugsIT {
         "--enable-native-access=ALL-UNNAMED",
         "--sun-misc-unsafe-memory-access=allow",
         "-Djava.io.tmpdir=" + folder,
-        "-Ddistfs.fork=" + Integer.getInteger("distfs.fork", 0),
+        "-Ddistfs.root=" + Checkout.file("."),
         "-cp",
         folder + File.pathSeparator + CLASSES,
         LeaseBugMain.class.getName(),

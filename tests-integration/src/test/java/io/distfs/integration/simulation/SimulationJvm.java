@@ -25,7 +25,6 @@ record SimulationJvm(Path directory, List<String> options) {
     command.addAll(options);
 
     command.add("-Ddistfs.root=" + Checkout.file("."));
-    command.add("-Ddistfs.fork=" + Integer.getInteger("distfs.fork", 0));
     command.add("-Djava.io.tmpdir=" + directory);
     command.addAll(
         List.of(
