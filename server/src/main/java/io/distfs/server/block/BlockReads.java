@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /**
  * Reads and verifies blocks. Thread-safe.
@@ -29,9 +28,6 @@ import java.util.function.Supplier;
  * matches them.
  */
 final class BlockReads {
-  /** A replica that is rewritten under a reader is looked up again so often. */
-  private static final int ATTEMPTS_MAX = 3;
-
   private final BlockIndex index;
   private final BlockFiles files;
   private final BlockCounters counters;
@@ -54,8 +50,7 @@ final class BlockReads {
   <T> T pinned(BlockId block, Function<Held, T> reading) {
     return followingMoves(
         block,
-        () -> {
-          Held held = pin(block);
+        held -> {
           try {
             return reading.apply(held);
           } catch (InternalError e) {
@@ -66,13 +61,17 @@ final class BlockReads {
         });
   }
 
-  private <T> T followingMoves(BlockId block, Supplier<T> reading) {
-    for (int attempt = 1; ; attempt++) {
+  /**
+   * Hands a pin to the reading, and starts over if {@link #damaged} finds that the replica has left
+   * that place. Each round takes another rewrite. A limit would report a stored block as absent.
+   */
+  private <T> T followingMoves(BlockId block, Function<Held, T> reading) {
+    while (true) {
+      Held held = pin(block);
       try {
-        return reading.get();
+        return reading.apply(held);
       } catch (FsException e) {
-        boolean moved = e.errno() == Errno.ENOENT && index.get(block.value()) != BlockLocation.NONE;
-        if (!moved || attempt == ATTEMPTS_MAX) {
+        if (e.errno() != Errno.ENOENT) {
           throw e;
         }
       }
@@ -102,7 +101,7 @@ final class BlockReads {
 
   /** A pinned range; the caller closes it. */
   PinnedBlock read(BlockId block, int offset, int length, boolean verified) {
-    return followingMoves(block, () -> readOnce(block, offset, length, verified));
+    return followingMoves(block, held -> readOnce(held, offset, length, verified));
   }
 
   static void requireRange(Held held, int offset, int length) {
@@ -114,8 +113,7 @@ final class BlockReads {
     }
   }
 
-  private PinnedBlock readOnce(BlockId block, int offset, int length, boolean verified) {
-    Held held = pin(block);
+  private PinnedBlock readOnce(Held held, int offset, int length, boolean verified) {
     boolean kept = false;
     try {
       requireRange(held, offset, length);
@@ -169,20 +167,23 @@ final class BlockReads {
   }
 
   private Held pin(BlockId block) {
-    long location = index.get(block.value());
-    if (location != BlockLocation.NONE) {
+    while (true) {
+      long location = index.get(block.value());
+      if (location == BlockLocation.NONE) {
+        throw absent(block);
+      }
       BlockFile file = files.find(BlockLocation.file(location));
       int unit = BlockLocation.unit(location);
-      if (file == null) {
-        throw absent(block); // deleted, and its file removed, since we looked
+      if (file != null) {
+        file.pins().pin(unit);
+        if (index.get(block.value()) == location) {
+          return new Held(block, file, unit, BlockLocation.length(location));
+        }
+        file.pins().unpin(unit);
+      } else if (index.get(block.value()) == location) { // else it has left, and then its file
+        throw new FsException(Errno.EIO, "block " + block + " is listed in a removed block file");
       }
-      file.pins().pin(unit);
-      if (index.get(block.value()) == location) {
-        return new Held(block, file, unit, BlockLocation.length(location));
-      }
-      file.pins().unpin(unit);
     }
-    throw absent(block);
   }
 
   private static FsException absent(BlockId block) {

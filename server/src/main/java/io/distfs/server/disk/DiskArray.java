@@ -110,15 +110,14 @@ public final class DiskArray implements BlockStorage {
   /** Reads from the first holder that has the block intact, following it if it moves. */
   private <T> T fromHolder(
       BlockId block, Predicate<OpenDisk> eligible, Function<OpenDisk, T> reading) {
-    List<OpenDisk> tried = new ArrayList<>();
+    List<OpenDisk> damaged = new ArrayList<>();
     FsException damage = null;
-    while (true) {
+    for (boolean first = true; ; first = false) {
       List<OpenDisk> left = holders(block);
-      left.removeIf(
-          disk ->
-              !eligible.test(disk)
-                  || tried.contains(disk)
-                  || (!tried.isEmpty() && !disk.isResponsive()));
+      left.removeIf(disk -> !eligible.test(disk) || damaged.contains(disk));
+      if (!first) {
+        left.removeIf(disk -> !disk.isResponsive());
+      }
       if (left.isEmpty()) {
         throw damage == null ? absent(block) : damage;
       }
@@ -127,10 +126,10 @@ public final class DiskArray implements BlockStorage {
       } catch (FsException e) {
         if (e.errno() == Errno.EIO) {
           damage = e;
-        } else if (e.errno() != Errno.ENOENT) {
+          damaged.add(left.getFirst());
+        } else if (e.errno() != Errno.ENOENT) { // it has left that disk, and may come back
           throw e;
         }
-        tried.add(left.getFirst());
       }
     }
   }

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -88,6 +89,34 @@ class BlockRewritesTest {
       crashes.clear();
     }
     assertThat(store.usage().usedBytes()).isEqualTo(3 * 4096);
+  }
+
+  @Test
+  void aSlowReaderFollowsAReplicaHoweverOftenItIsReplaced() {
+    AtomicInteger replacementsLeft = new AtomicInteger();
+    directory
+        .medium(0)
+        .onLoad(
+            () -> {
+              if (replacementsLeft.getAndDecrement() > 0) {
+                store.replace(row, content());
+                store.sync();
+              }
+            });
+
+    replacementsLeft.set(20);
+    SampleBlocks.requireWhole(store, BLOCK, LENGTH);
+    assertThat(replacementsLeft).hasNegativeValue();
+
+    replacementsLeft.set(20);
+    store.verifyOnDisk(row);
+    assertThat(replacementsLeft).hasNegativeValue();
+  }
+
+  @Test
+  void aReplicaThatIsDeletedUnderAReaderIsAbsent() {
+    directory.medium(0).onLoad(() -> store.delete(BLOCK));
+    SampleBlocks.requireErrno(Errno.ENOENT, () -> SampleBlocks.requireWhole(store, BLOCK, LENGTH));
   }
 
   @Test

@@ -28,6 +28,7 @@ public final class FaultyMedium implements BlockFileMedium {
   private long bytesLoaded;
   private long badSector = -1;
   private Runnable forceBegins = () -> {};
+  private Runnable loadBegins = () -> {};
 
   FaultyMedium(String name, byte[] durable) {
     this.name = name;
@@ -52,6 +53,11 @@ public final class FaultyMedium implements BlockFileMedium {
   /** Called by the thread of each force, before it. */
   public void onForce(Runnable action) {
     forceBegins = action;
+  }
+
+  /** Called by the thread of each read, before it. */
+  void onLoad(Runnable action) {
+    loadBegins = action;
   }
 
   /** Has no room for anything written, though it was allocated; or has again. */
@@ -99,6 +105,7 @@ public final class FaultyMedium implements BlockFileMedium {
 
   @Override
   public void load(long offset, int bytes) throws IOException {
+    loadBegins.run();
     bytesLoaded += bytes;
     if (offset <= badSector && badSector < offset + bytes) {
       throw new IOException("the sector at " + badSector + " cannot be read");

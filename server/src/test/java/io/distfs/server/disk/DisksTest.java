@@ -18,9 +18,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -119,6 +121,32 @@ class DisksTest {
       page.forEach(stored -> listed.add(stored.block()));
     }
     assertThat(listed).doesNotHaveDuplicates().hasSize((int) disks.array.usage().blocks());
+  }
+
+  @Test
+  void aSlowReaderFollowsABlockBackToADiskThatItHasLeft() throws IOException {
+    fillFirst(1);
+    Queue<Path> toLeave = new ArrayDeque<>(List.of(one, two, one, two));
+    disks.loadBegins =
+        read -> {
+          if (read.equals(toLeave.peek())) {
+            toLeave.remove();
+            moveFirstBlockToTheOtherDisk();
+          }
+        };
+
+    disks.assertReadable(1, 1);
+    assertThat(toLeave).isEmpty();
+  }
+
+  private void moveFirstBlockToTheOtherDisk() {
+    OpenDisk target =
+        disks.array.disks().open().stream()
+            .filter(disk -> !disk.store().contains(FIRST))
+            .findFirst()
+            .orElseThrow();
+    target.store().replace(TestDisks.row(FIRST), TestDisks.content(FIRST));
+    disks.array.keepOnly(FIRST, target);
   }
 
   @Test

@@ -41,6 +41,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
 /** A server's disks in directories, with a hand-driven timer and injected faults. */
@@ -63,6 +64,10 @@ public final class TestDisks implements AutoCloseable {
   final Set<Path> broken = ConcurrentHashMap.newKeySet();
 
   final Map<Path, CompletableFuture<Boolean>> hanging = new ConcurrentHashMap<>();
+
+  /** Is given the disk before each read from the page cache. */
+  volatile Consumer<Path> loadBegins = _ -> {};
+
   public DiskArray array;
   private DiskMover mover;
   private long nanos;
@@ -106,6 +111,9 @@ public final class TestDisks implements AutoCloseable {
                 if (broken.contains(disk)) {
                   throw new IOException("the device is dead");
                 }
+              }
+              if (method.getName().equals("load")) {
+                loadBegins.accept(disk);
               }
               if (method.getName().equals("usableBytes")) {
                 return usableBytes;
