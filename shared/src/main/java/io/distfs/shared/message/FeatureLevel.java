@@ -56,8 +56,11 @@ public abstract class FeatureLevel {
   /** The rules of version 0.4.0, for many clients and large filesystems. */
   public static final int SCALE = 16;
 
+  /** The rules of version 0.5.0, which make the default settings safe. */
+  public static final int SAFE_DEFAULTS = 17;
+
   /** The highest this program knows. It knows all below, too. */
-  public static final int HIGHEST = SCALE;
+  public static final int HIGHEST = SAFE_DEFAULTS;
 
   protected FeatureLevel() {}
 }
