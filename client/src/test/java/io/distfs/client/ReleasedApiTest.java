@@ -19,7 +19,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class ReleasedApiTest {
   @ParameterizedTest
-  @ValueSource(strings = {"api-0a000d2a.txt", "api-8b5a74b5.txt", "api-ea7bda5f.txt"})
+  @ValueSource(
+      strings = {"api-0a000d2a.txt", "api-8b5a74b5.txt", "api-ea7bda5f.txt", "api-40d6a3be.txt"})
   void everyReleasedClassAndMemberIsStillPublic(String listing)
       throws IOException, ClassNotFoundException {
     List<String> missing = new ArrayList<>();
