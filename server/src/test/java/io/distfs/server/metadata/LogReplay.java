@@ -29,7 +29,7 @@ import java.util.zip.CRC32C;
  */
 final class LogReplay {
   /** The leader puts these in place of a command that it refuses. */
-  private static final Set<String> REFUSALS = Set.of("NoRoom", "NotYet", "ReadOnly");
+  private static final Set<String> REFUSALS = Set.of("Denied", "NoRoom", "NotYet", "ReadOnly");
 
   private static final int HASHED_FIRST = 32;
   private static final int HASHED_EVERY = 128;

@@ -59,7 +59,7 @@ class RecordedLogTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"0a000d2a, 51", "8b5a74b5, 82", "ea7bda5f, 99"})
+  @CsvSource({"0a000d2a, 51", "8b5a74b5, 82", "ea7bda5f, 99", "40d6a3be, 110"})
   void logOfAReleaseGivesTheStateItGave(String commit, int kindsOfCommand) throws IOException {
     Set<String> kinds = new TreeSet<>();
     try (DataInputStream in = open("log-of-" + commit + ".gz")) {
