@@ -1,6 +1,7 @@
 package io.distfs.client;
 
 import io.distfs.client.machine.Machine;
+import io.distfs.client.nio.Caller;
 import io.distfs.client.vfs.ClientSettings;
 import io.distfs.client.vfs.DistfsClient;
 import io.distfs.client.vfs.Vfs;
@@ -15,6 +16,7 @@ import io.distfs.shared.fs.FileType;
 import io.distfs.shared.fs.NewMode;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.libc.Accounts;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -29,7 +31,7 @@ import java.util.List;
  * links are followed. Errors are {@link FsException}s with the errno a system call would give:
  * ENOENT where nothing has that name, ETIMEDOUT where no server answers in time. Permission bits
  * are not checked, as the kernel does that for a mount; what is made belongs to the account of this
- * process.
+ * process, and follows its umask.
  *
  * <p>For more than this class does (locks, extended attributes, writing within a file), take {@link
  * DistfsClient}, which it stands on.
@@ -38,7 +40,6 @@ import java.util.List;
 public final class DistfsFilesystem implements AutoCloseable {
   private static final int FILE_MODE = 0666;
   private static final int DIRECTORY_MODE = FileType.DIRECTORY.modeBits() | 0777;
-  private static final int UMASK = 022;
 
   /** Others may make and remove a file while it is being opened, but not again and again. */
   private static final int OPEN_TRIES_MAX = 8;
@@ -46,11 +47,13 @@ public final class DistfsFilesystem implements AutoCloseable {
   private final Vfs vfs;
   private final PathWalk walk;
   private final Credentials self;
+  private final int umask;
 
-  DistfsFilesystem(Vfs vfs, Credentials self) {
+  DistfsFilesystem(Vfs vfs, Credentials self, int umask) {
     this.vfs = vfs;
     this.walk = new PathWalk(vfs);
     this.self = self;
+    this.umask = umask;
   }
 
   /**
@@ -63,10 +66,19 @@ public final class DistfsFilesystem implements AutoCloseable {
   public static DistfsFilesystem open(String servers) {
     String name = "library:" + ProcessHandle.current().pid(); // for the servers' logs
     Credentials self = new Credentials(Accounts.own(), Accounts.ownGroup(), List.of());
+    int umask = umaskOfThisProcess();
     List<HostPort> all = HostPort.parseAll(servers);
     Machine machine = new Machine(Machine.usualKey(), all, ClientSettings.SERVER_USER_DEFAULT);
     return new DistfsFilesystem(
-        DistfsClient.connect(ClientSettings.defaults(all, name).withMachine(machine)), self);
+        DistfsClient.connect(ClientSettings.defaults(all, name).withMachine(machine)), self, umask);
+  }
+
+  private static int umaskOfThisProcess() {
+    try {
+      return Caller.ofThisProcess().umask();
+    } catch (IOException e) {
+      throw new FsException(Errno.EIO, "/proc is needed and cannot be read: " + e, e);
+    }
   }
 
   /** Whether a path leads to something. */
@@ -143,7 +155,7 @@ public final class DistfsFilesystem implements AutoCloseable {
         throw e;
       }
       PathWalk.Place place = walk.place(path);
-      NewMode mode = new NewMode(FILE_MODE, UMASK);
+      NewMode mode = new NewMode(FILE_MODE, umask);
       return vfs.create(place.parent(), place.name(), mode, PathWalk.CREATE_NEW, self);
     }
     requireRegular(path, file);
@@ -199,7 +211,7 @@ public final class DistfsFilesystem implements AutoCloseable {
 
   private void createDirectory(String path) {
     PathWalk.Place place = walk.place(path);
-    NewMode mode = new NewMode(DIRECTORY_MODE, UMASK);
+    NewMode mode = new NewMode(DIRECTORY_MODE, umask);
     try {
       Attributes _ = vfs.makeNode(place.parent(), place.name(), mode, 0, self);
     } catch (FsException e) {

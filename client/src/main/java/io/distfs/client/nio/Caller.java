@@ -16,7 +16,8 @@ public record Caller(Credentials credentials, int umask) {
   /** In the lines Uid and Gid, the ID that applies to files. */
   private static final int FILESYSTEM_ID = 3;
 
-  static Caller ofThisProcess() throws IOException {
+  /** The current IDs and umask of this process. */
+  public static Caller ofThisProcess() throws IOException {
     List<String> status = Files.readAllLines(STATUS, StandardCharsets.ISO_8859_1);
     return new Caller(
         new Credentials(

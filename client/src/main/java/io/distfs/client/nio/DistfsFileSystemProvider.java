@@ -138,8 +138,7 @@ public final class DistfsFileSystemProvider extends FileSystemProvider {
   public FileChannel newFileChannel(
       Path path, Set<? extends OpenOption> options, FileAttribute<?>... attributes)
       throws IOException {
-    return open(
-        DistfsPath.cast(path), Options.Open.of(options), Options.mode(FILE_MODE, attributes), true);
+    return open(DistfsPath.cast(path), Options.Open.of(options), attributes, true);
   }
 
   /** The JDK builds streams on this, and an interrupt closes no stream of its own provider. */
@@ -147,15 +146,15 @@ public final class DistfsFileSystemProvider extends FileSystemProvider {
   public SeekableByteChannel newByteChannel(
       Path path, Set<? extends OpenOption> options, FileAttribute<?>... attributes)
       throws IOException {
-    return open(
-        DistfsPath.cast(path),
-        Options.Open.of(options),
-        Options.mode(FILE_MODE, attributes),
-        false);
+    return open(DistfsPath.cast(path), Options.Open.of(options), attributes, false);
   }
 
   private static FileChannel open(
-      DistfsPath path, Options.Open how, int mode, boolean isInterruptible) throws IOException {
+      DistfsPath path, Options.Open how, FileAttribute<?>[] attributes, boolean isInterruptible)
+      throws IOException {
+    int mode =
+        Options.mode(
+            how.isExclusive() ? Options.narrowIfTemporary(FILE_MODE) : FILE_MODE, attributes);
     if (how.isExclusive() && path.endsWith(".")) {
       throw new FileAlreadyExistsException(path.toString());
     }
@@ -174,7 +173,8 @@ public final class DistfsFileSystemProvider extends FileSystemProvider {
         tree(directory)
             .makeNode(
                 DistfsPath.cast(directory),
-                FileType.DIRECTORY.modeBits() | Options.mode(DIRECTORY_MODE, attributes),
+                FileType.DIRECTORY.modeBits()
+                    | Options.mode(Options.narrowIfTemporary(DIRECTORY_MODE), attributes),
                 0);
   }
 

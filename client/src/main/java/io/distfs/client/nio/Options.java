@@ -14,6 +14,11 @@ import java.util.function.Predicate;
 
 /** Reads the options of the JDK's file operations, and rejects what its provider rejects. */
 final class Options {
+  private static final int OWNER_BITS = 0700;
+
+  /** Leaves room for providers that wrap this one. */
+  private static final int CALLERS_MAX = 32;
+
   private Options() {}
 
   /** How to open a file. Options that need writing are cleared without it. */
@@ -113,6 +118,22 @@ final class Options {
       mode = InodeAttributes.modeOf((Set<?>) attribute.value());
     }
     return mode;
+  }
+
+  /**
+   * Leaves only the owner's bits if the caller is Files.createTempFile or createTempDirectory. They
+   * ask only the JDK's own provider for that mode, and their arguments are like any other caller's.
+   */
+  static int narrowIfTemporary(int mode) {
+    boolean isTemporary =
+        StackWalker.getInstance()
+            .walk(
+                frames ->
+                    frames
+                        .limit(CALLERS_MAX)
+                        .anyMatch(
+                            frame -> frame.getClassName().equals("java.nio.file.TempFileHelper")));
+    return isTemporary ? mode & OWNER_BITS : mode;
   }
 
   private static <T> void requireKnown(Collection<T> options, Predicate<T> isKnown) {

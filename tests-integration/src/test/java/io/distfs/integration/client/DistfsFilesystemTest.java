@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.distfs.client.DistfsFilesystem;
 import io.distfs.client.vfs.Vfs;
 import io.distfs.integration.harness.EmbeddedSystem;
+import io.distfs.integration.harness.Shell;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.ByteString;
@@ -61,6 +62,33 @@ class DistfsFilesystemTest {
   @AfterEach
   void close() {
     files.close();
+  }
+
+  @Test
+  void newFilesAndDirectoriesFollowTheUmask() {
+    Shell.bash(
+        "umask 077; '%s/bin/java' -XX:TieredStopAtLevel=1 -cp '%s' '%s' %s %s/private"
+            .formatted(
+                System.getProperty("java.home"),
+                System.getProperty("java.class.path"),
+                Child.class.getName(),
+                system.address(),
+                top));
+
+    assertThat(files.attributes(top + "/private").permissions()).isEqualTo(0700);
+    assertThat(files.attributes(top + "/private/file").permissions()).isEqualTo(0600);
+  }
+
+  /** Creates a directory with a file. The umask belongs to the process, so it needs its own. */
+  static final class Child {
+    private Child() {}
+
+    static void main(String[] arguments) {
+      try (DistfsFilesystem files = DistfsFilesystem.open(arguments[0])) {
+        files.createDirectories(arguments[1]);
+        files.write(arguments[1] + "/file", new byte[1]);
+      }
+    }
   }
 
   @Test

@@ -45,7 +45,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -234,6 +236,29 @@ class ProviderTest {
     assertThat(first).hasContent("text");
     assertThat(Files.getLastModifiedTime(first)).isEqualTo(time);
     assertThat(names(here)).isEmpty();
+  }
+
+  @Test
+  void temporaryFilesHaveTheModesOfALocalDisk(@TempDir Path local) throws IOException {
+    assertThat(modesOfNewFiles(here))
+        .startsWith("rw-------", "rwx------")
+        .isEqualTo(modesOfNewFiles(local));
+  }
+
+  private static List<String> modesOfNewFiles(Path directory) throws IOException {
+    var given = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwxr-----"));
+    List<String> modes = new ArrayList<>();
+    for (Path created :
+        List.of(
+            Files.createTempFile(directory, null, null),
+            Files.createTempDirectory(directory, null),
+            Files.createTempFile(directory, null, null, given),
+            Files.createTempDirectory(directory, null, given),
+            Files.createFile(directory.resolve("123.tmp")),
+            Files.createDirectory(directory.resolve("123")))) {
+      modes.add(PosixFilePermissions.toString(Files.getPosixFilePermissions(created)));
+    }
+    return modes;
   }
 
   @Test
