@@ -19,7 +19,7 @@ make_base() ( # DIRECTORY
   # shellcheck source=/dev/null
   source /etc/os-release
   # shellcheck disable=SC2016 # mmdebstrap passes the new root to the hook
-  mmdebstrap --variant=minbase --include=mount \
+  mmdebstrap --variant=minbase --include=mount,ca-certificates \
     --dpkgopt='path-exclude=/usr/share/'{man,locale,info}'/*' \
     --customize-hook='rm -f "$1/etc/hostname" "$1/etc/resolv.conf"' \
     "$VERSION_CODENAME" layer.tar </dev/null || exit

@@ -53,4 +53,6 @@ make_runtime() { # FOLDER
   "$JAVA_HOME/bin/jlink" --add-modules "$RUNTIME_MODULES" --no-header-files --no-man-pages \
     --exclude-files='**.debuginfo' --generate-cds-archive --output "$1" >/dev/null
   rm "$1/lib/server/classes_nocoops.jsa" # for heaps above 32 GiB
+  # jlink copies the build machine's certificate authorities, private ones too. DistFS uses the system's.
+  rm -f "$1/lib/security/cacerts"
 }

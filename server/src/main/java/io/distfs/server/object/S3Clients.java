@@ -7,14 +7,8 @@ import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.net.URI;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.util.List;
 import javax.net.ssl.HttpsURLConnection;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
-import javax.net.ssl.TrustManagerFactory;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
@@ -91,7 +85,8 @@ final class S3Clients {
    * timeouts.
    */
   private static SdkHttpClient http(StoreAccess access) {
-    SSLSocketFactory sockets = access.caPem().isEmpty() ? null : trusting(access.certificates());
+    SSLSocketFactory given =
+        access.caPem().isEmpty() ? null : StoreTrust.trusting(access.certificates());
     Proxy proxy =
         access
             .options()
@@ -103,8 +98,8 @@ final class S3Clients {
             uri -> {
               try {
                 var connection = (HttpURLConnection) uri.toURL().openConnection(proxy);
-                if (sockets != null && connection instanceof HttpsURLConnection secure) {
-                  secure.setSSLSocketFactory(sockets);
+                if (connection instanceof HttpsURLConnection secure) {
+                  secure.setSSLSocketFactory(given == null ? StoreTrust.SYSTEM.sockets() : given);
                 }
                 return connection;
               } catch (IOException e) {
@@ -112,22 +107,5 @@ final class S3Clients {
               }
             }),
         access.options());
-  }
-
-  private static SSLSocketFactory trusting(List<Certificate> authorities) {
-    try {
-      KeyStore anchors = KeyStore.getInstance(KeyStore.getDefaultType());
-      anchors.load(null, null);
-      for (Certificate authority : authorities) {
-        anchors.setCertificateEntry("ca-" + anchors.size(), authority);
-      }
-      var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-      trust.init(anchors);
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, trust.getTrustManagers(), null);
-      return context.getSocketFactory();
-    } catch (GeneralSecurityException | IOException e) {
-      throw new IllegalStateException("the Java runtime cannot set up TLS", e);
-    }
   }
 }

@@ -144,7 +144,7 @@ final class S3Errors {
           return "the store is unreachable; check the endpoint and that the store is running";
         }
         case SSLException _ -> {
-          return "TLS failed; check the scheme, the CA file, and the certificate's name and dates";
+          return "TLS failed; check the scheme, the certificate's name and dates, and that its authority is in the CA file or else in the system's ca-certificates";
         }
         case IOException _ ->
             problem = "the transfer was cut short; check the endpoint, the store and the network";

@@ -66,14 +66,15 @@ public final class BootedSystem implements AutoCloseable {
   }
 
   /**
-   * Installs a release of Debian into a folder, as small as it gets, with these packages. Beside it
-   * lies its /dev/fuse: that of this machine may not be for everybody.
+   * Installs a release of Debian into a folder, as small as it gets, with these packages and those
+   * that DistFS depends on. Beside it lies its /dev/fuse: that of this machine may not be for
+   * everybody.
    */
   public static void install(String release, Path root, String packages) {
     Shell.bash(
         INSTALL_MAX,
         """
-        debootstrap --variant=minbase --include=%2$s %1$s '%3$s'
+        debootstrap --variant=minbase --include=ca-certificates,%2$s %1$s '%3$s'
         ln -sf ../proc/self/mounts '%3$s/etc/mtab'
         mknod -m 666 '%3$s.fuse' c 10 229
         """

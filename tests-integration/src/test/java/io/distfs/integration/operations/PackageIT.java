@@ -81,6 +81,14 @@ class PackageIT {
   }
 
   @Test
+  void theBuildMachinesCertificateAuthoritiesAreLeftOut() {
+    assertThat(Shell.bash("find '%s' -name cacerts".formatted(root))).isEmpty();
+    assertThat(root.resolve("DEBIAN/control"))
+        .content()
+        .containsPattern("Depends:.*ca-certificates");
+  }
+
+  @Test
   void everyCommandHasAManPage() throws IOException {
     List<String> commands =
         Shell.bash("cd '%s/usr'; find bin sbin -mindepth 1 -printf '%%f\\n'".formatted(root))

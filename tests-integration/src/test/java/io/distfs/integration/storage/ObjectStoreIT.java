@@ -206,7 +206,7 @@ class ObjectStoreIT {
   }
 
   @Test
-  void privateCertificateIsTrustedOnlyIfGiven() throws Exception {
+  void privateCertificateIsTrustedOnlyIfGivenOrInstalled() throws Exception {
     Path file = folder.resolve("tls.p12");
     String keytool = "'%s/bin/keytool' -keystore '%s' -storepass secret ".formatted(JDK, file);
     Shell.bash(keytool + "-genkeypair -keyalg EC -dname CN=test -ext san=ip:127.0.0.1");
@@ -223,7 +223,32 @@ class ObjectStoreIT {
       assertAllFail(Errno.EHOSTDOWN, "TLS", at(proxy.endpoint(), ""));
       assertAllFail(
           Errno.EHOSTDOWN, "check", at(proxy.endpoint().replace("127.0.0.1", "localhost"), pem));
+      String unparsable = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n";
+      assertThat(runChildWithSystemBundle(proxy.endpoint(), "# comment\n" + unparsable + pem))
+          .contains("read 7 bytes");
     }
+  }
+
+  /** This also hides Debian's trust store for Java, which the package's runtime does not read. */
+  private static String runChildWithSystemBundle(String endpoint, String pem) throws IOException {
+    Path certificates = Files.createDirectory(folder.resolve("certs"));
+    Files.writeString(certificates.resolve("ca-certificates.crt"), pem);
+    StoreAccess access = garage().access();
+    return Shell.bash(
+        """
+        unshare --mount sh -c 'mount --bind "$0" /etc/ssl/certs && exec "$@"' '%s' \\
+          '%s/bin/java' -XX:TieredStopAtLevel=1 -Dlogback.configurationFile=logback-distfs-server.xml \\
+          -cp '%s' '%s' %s %s %s <'%s'
+        """
+            .formatted(
+                certificates,
+                JDK,
+                System.getProperty("java.class.path"),
+                Child.class.getName(),
+                endpoint,
+                access.region(),
+                access.bucket(),
+                garage().credentialsFile()));
   }
 
   @Test
