@@ -60,7 +60,9 @@ class BootedPackageIT {
       system.run(INSTALL + "/root/new.deb && systemctl restart distfs-server && mount /srv/boot");
       system.run(SAME + "/srv/boot/doc");
 
-      system.run("apt-get purge -y distfs");
+      assertThat(system.run("apt-get purge -y distfs 2>&1")).contains("  /var/lib/distfs/server");
+      system.run("test -e /var/lib/distfs/server/server.json");
+      system.run("rm -r /var/lib/distfs /var/lib/distfs-server");
       assertThat(system.run("find /etc /usr /var -path '*distfs*' -not -path '*/dpkg/*'"))
           .isEmpty();
     }
