@@ -51,10 +51,28 @@ write_server_config() { # N DATA FILE
   [[ ! -e $share ]] || printf 'capacity: %s\n' "$(<"$share")" >>"$3"
 }
 
+# The file is written once, and is the user's from then on. Only its data line follows an instance that was
+# moved or copied: a copy would otherwise run on the original's data.
+prepare_server_config() { # N
+  local folder=$data/server-$1 config=$data/server-$1.yaml text former
+  if [[ -e $config ]]; then
+    former=$(sed -n 's/^data: //p' "$config")
+    [[ $former == /*/server-$1 && ! $former -ef $folder ]] || return 0
+    [[ ! -e $former || -e ${former%/*}/quickstart.state ]] || return 0
+    text=$(<"$config")
+    cp -p "$config" "$config.new"
+    printf '%s\n' "${text//"data: $former"/"data: $folder"}" >"$config.new"
+  else
+    write_server_config "$1" "$folder" "$config.new"
+  fi
+  sync "$config.new"
+  mv "$config.new" "$config"
+}
+
 start_server() {
   local n=$1 config=$data/server-$1.yaml log=$data/log/server-$1.log
   live_pid "server-$n" >/dev/null && return 0
-  write_server_config "$n" "$data/server-$n" "$config"
+  prepare_server_config "$n"
   setsid "$root/bin/distfs-server" --config "$config" </dev/null >>"$log" 2>&1 9>&- &
   echo $! >"$data/run/server-$n.pid"
 }

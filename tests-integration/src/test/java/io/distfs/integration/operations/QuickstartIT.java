@@ -188,6 +188,24 @@ class QuickstartIT {
   }
 
   @Test
+  void aServersSettingsSurviveARestartAndAMove() throws IOException {
+    start("--servers", "1");
+    Files.writeString(mountPoint.resolve("kept"), "content");
+    stop();
+    Path config = data.resolve("server-1.yaml");
+    String edited = Files.readString(config) + "# mine\nsession-timeout: 45s\n";
+    Files.writeString(config, edited);
+    Path moved = Files.move(data, folder.resolve("moved & renamed"));
+    edited = edited.replace(data.toString(), moved.toString());
+    data = moved;
+
+    start("--servers", "1");
+
+    assertThat(data.resolve("server-1.yaml")).hasContent(edited);
+    assertThat(mountPoint.resolve("kept")).hasContent("content");
+  }
+
+  @Test
   void folderOfAnotherShapeIsRefused() {
     start();
     stop();
