@@ -293,15 +293,14 @@ final class KubernetesIT {
         .contains("clean");
   }
 
-  /** Last, because it replaces the cluster with one whose nodes have no scoped key. */
+  /** Last, because it replaces the cluster with one that the last release has installed. */
   @Test
   @Order(Integer.MAX_VALUE)
   void aWriterNoticesNoUpgradeFromTheLastRelease() throws IOException {
-    ReleasedBuild release = ReleasedBuild.V0_3_0;
     cluster.close();
-    install(
-        release.root().resolve(CHART),
-        BuiltPackages.of(release, directory.resolve("released"), "--image").image());
+    BuiltPackages released =
+        BuiltPackages.of(ReleasedBuild.V0_4_0, directory.resolve("released"), "--image");
+    install(released.chart(), released.image());
 
     assertThat(
             cluster.run(
@@ -314,7 +313,7 @@ final class KubernetesIT {
                 logs mount | grep 'is taken over'
                 advances
                 healthy
-                [[ $(kubectl exec distfs-server-0 -- distfs servers) != *north* ]]
+                [[ $(kubectl exec distfs-server-0 -- distfs servers) == *north* ]]
                 kubectl exec distfs-server-0 -- distfs upgrade --now
                 restart mount
                 advances

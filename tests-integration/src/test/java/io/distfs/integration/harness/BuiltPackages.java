@@ -13,13 +13,10 @@ public record BuiltPackages(Path debian, Path archive) {
 
   /** Builds both into a folder, without AOT caches unless the options ask for them. */
   public static BuiltPackages in(Path folder, String... options) throws IOException {
-    return build(
-        Checkout.file("package"),
-        folder,
-        Stream.concat(Stream.of("--training", "0"), Stream.of(options)));
+    return build(Checkout.file("package"), folder, Stream.of(options));
   }
 
-  /** Builds those of a release into a directory. */
+  /** The same for a release from 0.4.0 on. */
   public static BuiltPackages of(ReleasedBuild release, Path directory, String... options)
       throws IOException {
     return build(release.root().resolve("package"), directory, Stream.of(options));
@@ -30,7 +27,9 @@ public record BuiltPackages(Path debian, Path archive) {
     Shell.Output built =
         Shell.run(
             BUILD_MAX,
-            Stream.concat(Stream.of(script.toString(), "--output", folder.toString()), options)
+            Stream.concat(
+                    Stream.of(script.toString(), "--output", folder.toString(), "--training", "0"),
+                    options)
                 .toList());
     if (built.status() != 0) {
       throw new AssertionError("./package failed:\n" + built.text());

@@ -10,7 +10,8 @@ import java.time.Duration;
 public enum ReleasedBuild {
   V0_1_0("0a000d2a", 6),
   V0_2_0("8b5a74b5", 14),
-  V0_3_0("ea7bda5f", 15);
+  V0_3_0("ea7bda5f", 15),
+  V0_4_0("40d6a3be", 16);
 
   private static final Duration BUILD_MAX = Duration.ofMinutes(30);
 

@@ -57,11 +57,11 @@ class RollingUpgradeIT {
 
   @Test
   void lastReleaseUpgrades() throws IOException {
-    clusterUpgradesAndRollsBackUntilTheLevelIsRaised(ReleasedBuild.V0_3_0);
+    clusterUpgradesAndRollsBackUntilTheLevelIsRaised(ReleasedBuild.V0_4_0);
   }
 
   @ParameterizedTest
-  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "V0_3_0")
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "V0_4_0")
   void earlierReleasesUpgrade(ReleasedBuild released) throws IOException {
     clusterUpgradesAndRollsBackUntilTheLevelIsRaised(released);
   }
@@ -69,7 +69,7 @@ class RollingUpgradeIT {
   /** Administrators upgrade a client before its servers, after them, or not at all. */
   @Test
   void mountsOfTheLastReleaseAreTakenOver() throws IOException {
-    Server first = startCluster(ReleasedBuild.V0_3_0);
+    Server first = startCluster(ReleasedBuild.V0_4_0);
     Path unchanged = cluster.mount(first, 3);
     Path early = cluster.mount(first, CLIENT_HOST);
     Path late = cluster.mount(first, CLIENT_HOST);
@@ -109,7 +109,7 @@ class RollingUpgradeIT {
                 other.toString());
     cluster.trackDaemon(mount);
 
-    assertThat(output).contains("took over from 0.3.0");
+    assertThat(output).contains("took over from 0.4.0");
     Files.move(mount.resolve("upgrade"), mount.resolve(mount.getFileName()));
   }
 
