@@ -4,7 +4,7 @@
 readonly unit_tools=(procps util-linux)
 readonly core_tools=(acl attr build-essential e2fsprogs fio git iproute2 psmisc python3 rsync sqlite3 xfsprogs)
 readonly extended_tools=(debhelper help2man nftables prometheus shellcheck strace systemd zip)
-readonly long_tools=(stress-ng fsmark dbench bonnie++ postmark postgresql debootstrap systemd-container)
+readonly long_tools=(stress-ng fsmark dbench bonnie++ postmark postgresql debootstrap systemd-container xz-utils)
 
 is_left_out() { [[ ,$without, == *,$1,* ]]; }
 
