@@ -13,6 +13,12 @@
 # The directory of the filesystem to show as the root of the mount; not a security boundary.
 #subdir: /
 
+# Honour set-ID bits and file capabilities, which root on any client can set. Needs root.
+#suid: false
+
+# Allow opening device files, which root on any client can create. Needs root.
+#dev: false
+
 # FUSE adapter: direct, or jnr, which needs libfuse 2 and supports fewer calls.
 #adapter: direct
 

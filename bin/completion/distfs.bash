@@ -102,7 +102,7 @@ _distfs_server() {
 
 _distfs_mount() {
   if [[ ${COMP_WORDS[COMP_CWORD - 1]} == -o ]]; then
-    _distfs_words "ro noatime strictatime nosuid nodev noexec direct_io hard soft nonempty blkdev no_allow_other unshared=true subdir=/"
+    _distfs_words "ro noatime strictatime suid dev noexec direct_io hard soft nonempty blkdev no_allow_other unshared=true subdir=/"
   else
     _distfs_words "--servers --token-file --wait --embedded --listen --config --adapter --source -o -f --foreground
       --pid-file --log-file --access-log --upgrade --all --take-over --help --version"

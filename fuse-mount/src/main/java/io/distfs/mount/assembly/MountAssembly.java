@@ -408,7 +408,8 @@ public final class MountAssembly {
     return new FuseSettings(
         point.toString(),
         settings.source() == null ? names(servers) : settings.source(),
-        SecurityLabels.knownOf(settings.options().forFuse()),
+        SecurityLabels.knownOf(
+            settings.options().forFuseWith(config.get(MountKeys.SUID), config.get(MountKeys.DEV))),
         config.get(MountKeys.THREADS),
         MountKeys.timeout(config, MountKeys.ATTRIBUTE_TIMEOUT),
         MountKeys.timeout(config, MountKeys.ENTRY_TIMEOUT),

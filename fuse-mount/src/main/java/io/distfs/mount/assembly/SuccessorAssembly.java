@@ -7,6 +7,8 @@ import io.distfs.mount.config.MountKeys;
 import io.distfs.mount.config.MountSettings;
 import io.distfs.mount.direct.DirectMount;
 import io.distfs.mount.monitor.MountMonitoring;
+import io.distfs.mount.option.MountOptions;
+import io.distfs.mount.point.Unmounter;
 import io.distfs.mount.state.MountIdentity;
 import io.distfs.mount.state.MountState;
 import io.distfs.mount.takeover.NotTakenOverException;
@@ -23,6 +25,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -113,8 +116,26 @@ final class SuccessorAssembly {
         Boolean.toString(settings.options().directIo()),
         "--embedded",
         Boolean.toString(settings.embedded() != null),
+        MountKeys.SUID.name(),
+        config.get(MountKeys.SUID).toString(),
+        MountKeys.DEV.name(),
+        config.get(MountKeys.DEV).toString(),
         "the kernel's options",
-        String.join(",", new TreeSet<>(settings.options().forFuse())));
+        comparable(settings.options()));
+  }
+
+  /**
+   * Daemons of 0.4.0 compare this text too, on upgrade and rollback. Theirs has suid and dev for
+   * root, unless -o denies them.
+   */
+  private static String comparable(MountOptions options) {
+    Set<String> words = new TreeSet<>(options.forFuse());
+    for (String privilege : MountOptions.PRIVILEGES) {
+      if (Unmounter.isRoot() && !words.contains("no" + privilege)) {
+        words.add(privilege);
+      }
+    }
+    return String.join(",", words);
   }
 
   /** Returns the HTTP settings, which can be used only after the commit. */

@@ -65,6 +65,22 @@ public final class MountKeys {
           "/",
           "The directory of the filesystem to show as the root of the mount; not a security boundary.");
 
+  /** As the option of mount(8). */
+  public static final ConfigKey<Boolean> SUID =
+      ConfigKey.of(
+          "suid",
+          ConfigType.FLAG,
+          "false",
+          "Honour set-ID bits and file capabilities, which root on any client can set. Needs root.");
+
+  /** As the option of mount(8). */
+  public static final ConfigKey<Boolean> DEV =
+      ConfigKey.of(
+          "dev",
+          ConfigType.FLAG,
+          "false",
+          "Allow opening device files, which root on any client can create. Needs root.");
+
   /** Which FUSE adapter. */
   public static final ConfigKey<AdapterKind> ADAPTER =
       ConfigKey.of(
@@ -266,6 +282,8 @@ public final class MountKeys {
           SERVER_USER,
           KEY,
           SUBDIR,
+          SUID,
+          DEV,
           ADAPTER,
           KEEPER,
           THREADS,

@@ -30,6 +30,9 @@ public record MountOptions(
   /** Listings move no time of access. */
   public static final String NO_DIRECTORY_ATIME = "nodiratime";
 
+  /** Words of mount(8) that are also keys of mount.yaml, and are off by default. */
+  public static final List<String> PRIVILEGES = List.of("suid", "dev");
+
   private static final String RELATIME = "relatime";
   private static final String STRICTATIME = "strictatime";
   private static final Set<String> ACCESS_TIME_WORDS =
@@ -132,6 +135,15 @@ public record MountOptions(
     return new MountOptions(options, settings, directIo, nonEmpty);
   }
 
+  /** {@link #forFuse} with the configured values of {@link #PRIVILEGES}. */
+  public List<String> forFuseWith(boolean suid, boolean dev) {
+    List<String> options = new ArrayList<>(forFuse);
+    options.removeAll(List.of("suid", "nosuid", "dev", "nodev"));
+    options.add(suid ? "suid" : "nosuid");
+    options.add(dev ? "dev" : "nodev");
+    return options;
+  }
+
   /** Collects options one by one. Confined to one thread. */
   private static final class Reader {
     private final Set<String> keys;
@@ -152,6 +164,9 @@ public record MountOptions(
           || FOR_FUSE.contains(option)
           || SecurityLabels.areSetBy(option)) {
         forFuse.add(option);
+        PRIVILEGES.stream()
+            .filter(key -> option.equals(key) || option.equals("no" + key))
+            .forEach(key -> settings.put(key, Boolean.toString(option.equals(key))));
       } else if (option.equals("direct_io")
           || option.equals("nonempty")
           || option.equals("no_" + ALLOW_OTHER)
@@ -206,22 +221,11 @@ public record MountOptions(
           && !switches.contains("no_" + ALLOW_OTHER)) {
         fuse.add(ALLOW_OTHER);
       }
-      if (root) {
-        addUnlessDenied(fuse, "suid");
-        addUnlessDenied(fuse, "dev");
-      }
       boolean nonEmpty = switches.contains("nonempty");
       if (nonEmpty) {
         fuse.add("nonempty");
       }
       return new MountOptions(fuse, settings, switches.contains("direct_io"), nonEmpty);
-    }
-
-    /** libfuse denies these by default; mount(8), for the superuser, allows them. */
-    private void addUnlessDenied(List<String> fuse, String option) {
-      if (!forFuse.contains("no" + option) && !forFuse.contains(option)) {
-        fuse.add(option);
-      }
     }
 
     private static boolean isForOthers(String option, String name) {

@@ -25,20 +25,19 @@ class MountOptionsTest {
 
   @Test
   void rootMountsAreForEverybodyUnlessToldOtherwise() {
-    assertThat(parse(true).forFuse())
-        .containsExactly("default_permissions", "allow_other", "suid", "dev");
-    assertThat(parse(true, "no_allow_other").forFuse())
-        .containsExactly("default_permissions", "suid", "dev");
+    assertThat(parse(true).forFuse()).containsExactly("default_permissions", "allow_other");
+    assertThat(parse(true, "no_allow_other").forFuse()).containsExactly("default_permissions");
     assertThat(parse(true, "allow_root").forFuse())
-        .containsExactly("allow_root", "default_permissions", "suid", "dev");
-    assertThat(parse(true, "no_default_permissions,no_allow_other").forFuse())
-        .containsExactly("suid", "dev");
+        .containsExactly("allow_root", "default_permissions");
+    assertThat(parse(true, "no_default_permissions,no_allow_other").forFuse()).isEmpty();
   }
 
   @Test
-  void rootMountsAllowSetIdAndDevicesUnlessDenied() {
-    assertThat(parse(true, "nosuid,nodev").forFuse())
-        .containsExactly("nosuid", "nodev", "default_permissions", "allow_other");
+  void setIdAndDevicesAreKeysAndTheLastWordCounts() {
+    MountOptions options = parse(true, "nosuid,dev", "suid,nodev");
+    assertThat(options.settings()).isEqualTo(Map.of("suid", "true", "dev", "false"));
+    assertThat(options.forFuseWith(true, false))
+        .containsExactly("default_permissions", "allow_other", "suid", "nodev");
   }
 
   @Test

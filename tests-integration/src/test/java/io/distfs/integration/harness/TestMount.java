@@ -149,7 +149,8 @@ public final class TestMount implements AutoCloseable {
     }
     List<String> command = new ArrayList<>(prefix);
     command.addAll(List.of(launcher, mount.point.toString()));
-    command.addAll(List.of("-o", "rescue-directory=" + folder.resolve("rescue")));
+    // Tests compare with a local filesystem, which has suid and dev.
+    command.addAll(List.of("-o", "suid,dev,rescue-directory=" + folder.resolve("rescue")));
     command.addAll(arguments);
     command.addAll(
         List.of("--pid-file", mount.pidFile.toString(), "--log-file", mount.logFile.toString()));

@@ -13,6 +13,8 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** mount(8) and fstab(5) mount it by the helper in /sbin, which ./run-tests puts there. */
 final class MountHelperIT {
@@ -30,23 +32,42 @@ final class MountHelperIT {
     Path point = Files.createDirectory(folder.resolve("mnt"));
     Shell.bash(
         """
-        mount -t fuse.distfs %1$s '%2$s' -o rw,nosuid,noatime
+        mount -t fuse.distfs %1$s '%2$s' -o rw,dev,noatime
         trap 'umount "%2$s"' EXIT
         echo content > '%2$s/file'
         grep -q content '%2$s/file'
         findmnt -no SOURCE '%2$s' | grep -qx '%1$s'
-        findmnt -no OPTIONS '%2$s' | grep -qw nosuid
+        [[ $(findmnt -no VFS-OPTIONS '%2$s') == rw,nosuid,noatime ]]
+        mount -o remount,suid '%2$s'
+        [[ $(findmnt -no VFS-OPTIONS '%2$s') == rw,noatime ]]
         """
             .formatted(shared.servers().addresses(), point));
     Shell.bash(
         """
-        echo '%1$s %2$s fuse.distfs ro,noauto 0 0' > '%3$s/fstab'
+        echo '%1$s %2$s fuse.distfs ro,suid,noauto 0 0' > '%3$s/fstab'
         mount --fstab '%3$s/fstab' '%2$s'
         trap 'umount "%2$s"' EXIT
         grep -q content '%2$s/file'
+        [[ $(findmnt -no VFS-OPTIONS '%2$s') == ro,nodev,relatime ]]
         ! touch '%2$s/other' 2>/dev/null
         """
             .formatted(shared.servers().addresses(), point, folder));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"direct", "jnr"})
+  void setIdProgramsAndDevicesHaveNoEffectByDefault(String adapter, SharedCluster shared) {
+    Shell.bash(
+        """
+        cd '%2$s'; mkdir mnt
+        mount -t fuse.distfs %1$s mnt -o defaults,adapter=%3$s
+        trap 'umount mnt' EXIT
+        install -m 4755 -o 1234 /usr/bin/id mnt/id; mknod mnt/null c 1 3
+        user=$(mnt/id -u); said=$(cat mnt/null 2>&1) || true
+        rm mnt/id mnt/null
+        [[ $user == 0 && $said == *'Permission denied' ]]
+        """
+            .formatted(shared.servers().addresses(), folder, adapter));
   }
 
   /** In a mount namespace of its own, with an fstab and a /dev/fuse as on a user's machine. */
