@@ -40,16 +40,15 @@ start_server() { # N JAVA_OPTIONS
 
 # Server 1 becomes the leader.
 create_cluster() { # CAPACITY JAVA_OPTIONS_OF_SERVER_1
-  local host role
+  local host
   for host in "${SERVER_HOSTS[@]}"; do
     printf "data: '%s'\ncapacity: %s\n" "${PWD//\'/\'\'}/server$host" "$1" >"server$host.yaml"
   done
   quietly_on_host 1 "$programs/distfs-server" init --config server1.yaml --no-start
   start_server 1 "$2"
   quietly_on_host 1 "$programs/distfs" status --wait
-  for role in server mount; do
-    on_host 1 "$programs/distfs" token "$role" >"$role.token" 2>output || die "no token: $(<output)"
-  done
+  on_host 1 "$programs/distfs" token server >server.token 2>output || die "no token: $(<output)"
+  on_host 1 "$programs/distfs" token mount --admin >mount.token 2>output || die "no token: $(<output)"
   for host in "${SERVER_HOSTS[@]:1}"; do
     quietly_on_host "$host" "$programs/distfs-server" join --token-file server.token \
       --config "server$host.yaml" --no-start

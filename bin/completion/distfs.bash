@@ -22,7 +22,7 @@ _distfs() {
   elif [[ ${COMP_WORDS[1]} == token && ${COMP_WORDS[COMP_CWORD - 1]} == --allow ]]; then
     _distfs_words "snapshot-create snapshot-delete settings"
   elif [[ ${COMP_WORDS[1]} == token && ${COMP_WORDS[2]} == mount ]]; then
-    _distfs_words "--path --allow --squash-root --user --read-only --valid --uses --servers --json --help"
+    _distfs_words "--admin --path --allow --squash-root --user --read-only --valid --uses --servers --json --help"
   elif ((COMP_CWORD == 2)) && [[ ${COMP_WORDS[1]} == servers ]]; then
     _distfs_words "pair drain remove quiet --servers --json --help"
   elif [[ ${COMP_WORDS[1]} == servers && ${COMP_WORDS[2]} == drain ]]; then

@@ -33,7 +33,7 @@ final class JoinedServers implements AutoCloseable {
       running.add(new ServerProcess(directory, id, "join", "--token-file=" + token));
     }
     String _ = first.run("distfs", "status", "--wait", OWN_SERVER);
-    return first.run("distfs", "token", "mount", OWN_SERVER);
+    return first.run("distfs", "token", "mount", "--admin", OWN_SERVER);
   }
 
   /** Of the running servers, in a fixed order. */

@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The options of {@code distfs token mount} that confine its keys. */
+/** The options of {@code distfs token mount} that decide the rights of its keys. */
 final class ScopeOptions {
   private static final Pattern USER = Pattern.compile("\\d{1,10}:\\d{1,10}(,\\d{1,10})*");
 
@@ -32,7 +32,8 @@ final class ScopeOptions {
   @Option(
       names = "--path",
       paramLabel = "DIR",
-      description = "Confine the clients to this directory, given from the filesystem's root.")
+      description =
+          "Confine the clients to this directory, given from the filesystem's root (default: /).")
   private @Nullable String path;
 
   @Option(
@@ -54,6 +55,11 @@ final class ScopeOptions {
       description = "Everybody on the clients acts as this user, with these groups.")
   private @Nullable String user;
 
+  @Option(
+      names = "--admin",
+      description = "Give all rights: also snapshots, settings, quotas and inspecting the cluster.")
+  private boolean isAdmin;
+
   /** For completion and help. */
   static final class RightWords implements Iterable<String> {
     @Override
@@ -69,12 +75,18 @@ final class ScopeOptions {
     }
   }
 
-  /** Null if no option asks for a scope. Throws a ParameterException. */
+  /** Null for keys without a scope: --admin, or --read-only alone. Throws a ParameterException. */
   @Nullable Wish wish(boolean isReadOnly) {
-    if (path == null
-        && !command.commandLine().getParseResult().hasMatchedOption("--allow")
-        && !squashesRoot
-        && user == null) {
+    boolean isConfined =
+        path != null
+            || command.commandLine().getParseResult().hasMatchedOption("--allow")
+            || squashesRoot
+            || user != null;
+    if (isAdmin && (isConfined || isReadOnly)) {
+      throw usage(
+          "--admin cannot be combined with --path, --allow, --squash-root, --user or --read-only");
+    }
+    if (isAdmin || (isReadOnly && !isConfined)) {
       return null;
     }
     if (isReadOnly && !rights.isEmpty()) {

@@ -3,6 +3,7 @@ package io.distfs.cli.command;
 import io.distfs.cli.view.TokenView;
 import io.distfs.client.admin.AccessClient;
 import io.distfs.shared.config.TimeSpan;
+import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.input.Terminal;
 import io.distfs.shared.key.Scope;
@@ -81,8 +82,7 @@ final class TokenCommand implements Runnable {
       mixinStandardHelpOptions = true,
       description = {
         "Print a new token for clients.",
-        "Without options, root on such a client has root access to all files, snapshots and settings.",
-        "Any of --path, --allow, --squash-root and --user makes the keys scoped: the servers then permit only file operations in DIR, and the given rights."
+        "The servers permit such a client file operations in DIR, and the rights of --allow. A machine that administers the cluster needs --admin."
       })
   static final class Mount implements Callable<Integer> {
     @Mixin private ClusterOptions options = new ClusterOptions();
@@ -107,13 +107,12 @@ final class TokenCommand implements Runnable {
             client -> client.newToken(plain),
             use
                 + "Root on that machine gets"
-                + (readOnly ? " read" : " root")
-                + " access to all files.");
+                + (readOnly ? " read access to all files." : " all rights in this cluster."));
       }
       return make(
           options,
           client -> scoped(client, plain, wish),
-          use + "That machine reaches only " + wish.directory() + ".");
+          use + "That machine reaches the files in " + wish.directory() + ".");
     }
 
     private static Token scoped(
@@ -123,8 +122,15 @@ final class TokenCommand implements Runnable {
         return client.newToken(
             new AdminRequest.MakeToken(plain.role(), plain.seconds(), plain.uses(), scope));
       } catch (FsException e) {
+        boolean lacksScopes = e.errno() == Errno.EOPNOTSUPP || e.errno() == Errno.EBUSY;
         throw new FsException(
-            e.errno(), "cannot create a token for " + wish.directory() + ": " + e.detail(), e);
+            e.errno(),
+            "cannot create a token for "
+                + wish.directory()
+                + ": "
+                + e.detail()
+                + (lacksScopes ? ". Until then, --admin creates a token with all rights" : ""),
+            e);
       }
     }
   }

@@ -100,9 +100,16 @@ public final class JoinedCluster implements AutoCloseable {
     return server.host().command(words);
   }
 
-  /** A file with a new token for the role "server" or "mount"; waits for a leader. */
+  /**
+   * A file with a new token with all rights of the role "server" or "mount"; waits for a leader.
+   */
   public Path token(Server server, String role) {
-    List<String> command = command(server, "token", role, "--servers", HERE);
+    List<String> words = new ArrayList<>(List.of("token", role, "--servers", HERE));
+    boolean isReleased = !server.process().bin("distfs").equals(Checkout.bin("distfs"));
+    if (role.equals("mount") && !isReleased) { // up to 0.4.0, a plain token has all rights
+      words.add("--admin");
+    }
+    List<String> command = command(server, words.toArray(String[]::new));
     Shell.Output made =
         await()
             .atMost(LIMIT)

@@ -187,12 +187,23 @@ final class ScopedMountsIT {
   }
 
   @Test
+  void onlyAnAdminTokenHasNoScope() {
+    onServer(
+        """
+    scope() { distfs token mount "$@"; distfs token list --json | jq -c 'max_by(.number).scope'; }
+    [[ $(scope | tail -1) == "$(scope --path / | tail -1)" ]]
+    [[ $(scope --admin | tail -1) == null ]]
+    """);
+  }
+
+  @Test
   void aTokenThatCannotWorkIsRefused() {
     onServer(
         """
     fails 2 'snapshot-create, snapshot-delete, settings' distfs token mount --allow everything
     fails 2 'cannot be combined' distfs token mount --allow settings --read-only
     fails 2 'cannot be combined' distfs token mount --squash-root --user 1:1
+    fails 2 'cannot be combined' distfs token mount --admin --path /home
     fails 2 'other than 0' distfs token mount --user 5:5,0
     fails 2 'must name a directory' distfs token mount --path ''
     fails 3 '/home/carol' distfs token mount --path /home/carol
