@@ -7,7 +7,6 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.FileLock;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.http.Route;
-import io.distfs.shared.http.WebRequest;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.setting.Setting;
@@ -29,7 +28,7 @@ class DashboardRoutesTest {
   @TempDir Path folder;
 
   @Test
-  void leaderReadsEveryPartOfThePageFromItselfAndHidesPathsFromOtherUsers() {
+  void leaderReadsEveryPartOfThePageFromItself() {
     try (EmbeddedServer server =
             EmbeddedServer.start(folder.resolve("data"), FreePort.next(), _ -> {});
         TestClient client = new TestClient(List.of(server.address()))) {
@@ -48,27 +47,25 @@ class DashboardRoutesTest {
           .atMost(LIMIT)
           .untilAsserted(
               () ->
-                  assertThat(overview(server, true))
+                  assertThat(overview(server))
                       .contains(
                           "unavailable:{}",
                           "serversAlive:1",
                           "freeBytes:",
                           "dedupBytes:",
                           "count:1",
+                          "kind:flock",
                           "filesLimit:77",
                           "owner:/",
                           "path:/secret")
                       .containsPattern("seconds:\\[\\d"));
-      assertThat(overview(server, false))
-          .contains("kind:flock", "owner:directory1")
-          .doesNotContain("secret");
     }
   }
 
   /** The JSON without quotes and white space. */
-  private static String overview(EmbeddedServer server, boolean isPrivileged) {
+  private static String overview(EmbeddedServer server) {
     Route route = Objects.requireNonNull(server.routes().get("/api/overview"));
-    byte[] body = route.get(new WebRequest(() -> isPrivileged)).body().toByteArray();
+    byte[] body = route.get().body().toByteArray();
     return new String(body, StandardCharsets.UTF_8).replaceAll("[\"\\s]", "");
   }
 }

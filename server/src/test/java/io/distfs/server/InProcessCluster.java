@@ -12,7 +12,6 @@ import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.http.Route;
-import io.distfs.shared.http.WebRequest;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.transport.FreePort;
 import io.distfs.shared.transport.Identity;
@@ -246,8 +245,7 @@ public final class InProcessCluster implements AutoCloseable {
   /** The body of a running server's HTTP route. */
   public String get(ServerId id, String path) {
     Route route = Objects.requireNonNull(server(id).routes().get(path), path);
-    return new String(
-        route.get(new WebRequest(() -> true)).body().toByteArray(), StandardCharsets.UTF_8);
+    return new String(route.get().body().toByteArray(), StandardCharsets.UTF_8);
   }
 
   /** A client that has no session yet. It is closed with the cluster. */

@@ -45,8 +45,7 @@ final class LocksCommand implements Callable<Integer> {
       Inspector inspector = new InspectClient(admin).inspector();
       List<LockInfo> locks = recalled(mount, inspector);
       options.print(
-          () -> locks.stream().map(lock -> lock.json(true)).toList(),
-          () -> SessionTables.locks(locks));
+          () -> locks.stream().map(LockInfo::json).toList(), () -> SessionTables.locks(locks));
       return ExitCodes.OK;
     }
   }

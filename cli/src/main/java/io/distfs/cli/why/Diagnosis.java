@@ -117,7 +117,7 @@ public final class Diagnosis {
     json.put("millis", call.millis());
     json.put("reason", wait.reason.word());
     if (wait.conflict != null) {
-      json.put("holder", wait.conflict.json(true));
+      json.put("holder", wait.conflict.json());
     } else {
       json.put("holder", lease == null ? null : lease.json());
     }

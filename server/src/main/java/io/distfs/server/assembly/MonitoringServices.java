@@ -114,7 +114,7 @@ public final class MonitoringServices {
     ClusterState alone = new ClusterState(folder.map(), folder.self().id(), null, List.of());
     routes.put(
         Dashboard.HEALTH_PATH,
-        _ -> WebResponse.json(Health.evaluate(alone, List.of(), Observations.NONE).json()));
+        () -> WebResponse.json(Health.evaluate(alone, List.of(), Observations.NONE).json()));
     exportLeadership(metrics, () -> false); // the later value is added to it
   }
 

@@ -113,18 +113,16 @@ public final class Dashboard {
   /** The handler of each path. */
   public Map<String, Route> routes() {
     Map<String, Route> routes = new HashMap<>(StaticFiles.routes());
-    routes.put("/api/v1/status", _ -> WebResponse.json(summary.get().statusJson()));
-    routes.put(HEALTH_PATH, _ -> WebResponse.json(summary.get().health().json()));
-    routes.put("/api/v1/servers", _ -> WebResponse.json(summary.get().serversJson()));
-    routes.put("/api/v1/disks", _ -> WebResponse.json(disks.get().json()));
+    routes.put("/api/v1/status", () -> WebResponse.json(summary.get().statusJson()));
+    routes.put(HEALTH_PATH, () -> WebResponse.json(summary.get().health().json()));
+    routes.put("/api/v1/servers", () -> WebResponse.json(summary.get().serversJson()));
+    routes.put("/api/v1/disks", () -> WebResponse.json(disks.get().json()));
     routes.put(
         "/api/v1/events",
-        _ -> WebResponse.json(events.get().stream().map(ClusterEvent::json).toList()));
-    routes.put("/api/v1/mounts", _ -> WebResponse.json(mountsJson(mounts.get())));
-    routes.put(
-        "/api/v1/locks",
-        request -> WebResponse.json(locksJson(locks.get(), request.isPrivileged())));
-    routes.put("/api/overview", request -> WebResponse.json(overview(request.isPrivileged())));
+        () -> WebResponse.json(events.get().stream().map(ClusterEvent::json).toList()));
+    routes.put("/api/v1/mounts", () -> WebResponse.json(mountsJson(mounts.get())));
+    routes.put("/api/v1/locks", () -> WebResponse.json(locksJson(locks.get())));
+    routes.put("/api/overview", () -> WebResponse.json(overview()));
     return routes;
   }
 
@@ -132,7 +130,7 @@ public final class Dashboard {
    * All that the page shows. The parts load in parallel, and one that fails is replaced by its
    * reason.
    */
-  private Map<String, Object> overview(boolean withPaths) {
+  private Map<String, Object> overview() {
     Map<String, CompletableFuture<?>> parts = new TreeMap<>();
     CompletableFuture<ClusterSummary> cluster = summary.load();
     parts.put("server", cluster.thenApply(loaded -> loaded.state().answering().value()));
@@ -141,10 +139,9 @@ public final class Dashboard {
     parts.put("disks", disks.load().thenApply(DiskSurvey::json));
     parts.put("health", cluster.thenApply(loaded -> loaded.health().json()));
     parts.put("mounts", mounts.load().thenApply(Dashboard::mountsJson));
-    parts.put("locks", locks.load().thenApply(loaded -> locksJson(loaded, withPaths)));
+    parts.put("locks", locks.load().thenApply(Dashboard::locksJson));
     parts.put(
-        "quotas",
-        quotas.load().thenApply(rows -> rows.stream().map(row -> row.json(withPaths)).toList()));
+        "quotas", quotas.load().thenApply(rows -> rows.stream().map(QuotaRow::json).toList()));
     figures.forEach((name, figure) -> parts.put(name, figure.load()));
 
     Map<String, Object> json = new TreeMap<>();
@@ -168,8 +165,8 @@ public final class Dashboard {
     return sessions.stream().map(SessionInfo::json).toList();
   }
 
-  private static List<?> locksJson(List<LockInfo> held, boolean withPaths) {
-    return held.stream().map(lock -> lock.json(withPaths)).toList();
+  private static List<?> locksJson(List<LockInfo> held) {
+    return held.stream().map(LockInfo::json).toList();
   }
 
   /** Extends the charts if this server leads. Call every {@link History#PERIOD}. */

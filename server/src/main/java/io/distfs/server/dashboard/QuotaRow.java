@@ -19,11 +19,11 @@ record QuotaRow(Quota quota, @Nullable String path) {
     return limit == Setting.OFF ? 0 : (double) used / limit;
   }
 
-  Map<String, Object> json(boolean withPath) {
+  Map<String, Object> json() {
     String number = quota.owner().kind().name().toLowerCase(Locale.ROOT) + " " + quota.owner().id();
     return Map.of(
         "owner",
-        withPath && path != null ? path : number,
+        path != null ? path : number,
         "fullness",
         fullness(quota),
         "bytes",

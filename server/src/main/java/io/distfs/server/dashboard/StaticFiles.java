@@ -38,7 +38,7 @@ final class StaticFiles {
   }
 
   private static Route file(String resource, String type) {
-    return _ -> {
+    return () -> {
       try (InputStream in =
           Objects.requireNonNull(StaticFiles.class.getResourceAsStream(resource), resource)) {
         return WebResponse.ok(type, in.readAllBytes());

@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The routes that servers and mounts have in common. Stateless. */
 public final class Endpoints {
+  static final String METRICS = "/metrics";
+
   private static final String LIVENESS = "/healthz";
   private static final String READINESS = "/readyz";
 
@@ -21,15 +23,15 @@ public final class Endpoints {
    */
   public static Map<String, Route> of(Metrics metrics, Supplier<@Nullable String> notReady) {
     return Map.of(
-        "/metrics",
-        _ ->
+        METRICS,
+        () ->
             WebResponse.ok(
                 "text/plain; version=0.0.4; charset=utf-8",
                 metrics.scrape().getBytes(StandardCharsets.UTF_8)),
         LIVENESS,
-        _ -> probe(null),
+        () -> probe(null),
         READINESS,
-        _ -> probe(notReady.get()));
+        () -> probe(notReady.get()));
   }
 
   private static WebResponse probe(@Nullable String failure) {

@@ -93,20 +93,26 @@ final class WebConnection extends SimpleChannelInboundHandler<HttpObject> {
     if (route == null) {
       return WebResponse.text(HttpURLConnection.HTTP_NOT_FOUND, "not found");
     }
-    InetSocketAddress peer = (InetSocketAddress) channel.remoteAddress();
-    InetSocketAddress local = (InetSocketAddress) channel.localAddress();
-    WebRequest accepted =
-        new WebRequest(() -> policy.hasToken() || ServerTrust.own().ownsPeer(peer, local));
     if (!workers.tryAcquire()) {
       return WebResponse.text(HttpURLConnection.HTTP_UNAVAILABLE, "too many requests in progress");
     }
-    Thread.ofVirtual().name("distfs-http-route").start(() -> send(channel, run(route, accepted)));
+    Thread.ofVirtual()
+        .name("distfs-http-route")
+        .start(() -> send(channel, run(channel, url.path(), route)));
     return null;
   }
 
-  private WebResponse run(Route route, WebRequest request) {
+  private WebResponse run(Channel channel, String path, Route route) {
     try {
-      return route.get(request);
+      if (Endpoints.isProbe(path) || isPrivileged(channel)) {
+        return route.get();
+      }
+      // Refused by route, not filtered by field: any message may name a file.
+      return path.equals(Endpoints.METRICS)
+          ? PathLabels.hide(route.get())
+          : WebResponse.text(
+              HttpURLConnection.HTTP_FORBIDDEN,
+              "this page shows file paths, so only root and the server's user may read it; connect as one of them, or set http-token-file");
     } catch (FsException e) {
       return WebResponse.text(HttpURLConnection.HTTP_UNAVAILABLE, e.detail());
     } catch (RuntimeException e) { // the top of this thread
@@ -115,6 +121,15 @@ final class WebConnection extends SimpleChannelInboundHandler<HttpObject> {
     } finally {
       workers.release();
     }
+  }
+
+  /** A request that gets here has presented the token, if there is one. Reads files. */
+  private boolean isPrivileged(Channel channel) {
+    return policy.hasToken()
+        || ServerTrust.own()
+            .ownsPeer(
+                (InetSocketAddress) channel.remoteAddress(),
+                (InetSocketAddress) channel.localAddress());
   }
 
   /** The codec leaves the body out for HEAD. */

@@ -35,10 +35,10 @@ public record LockInfo(FileLocks file, Holder holder, FileLock lock, boolean wai
     return lock.start() + "-" + (lock.end() == Long.MAX_VALUE ? "EOF" : Long.toString(lock.end()));
   }
 
-  /** An element of {@code distfs locks --json}; not every reader may learn the path. */
-  public Map<String, @Nullable Object> json(boolean withPath) {
+  /** An element of {@code distfs locks --json}. */
+  public Map<String, @Nullable Object> json() {
     Map<String, @Nullable Object> json = new LinkedHashMap<>();
-    json.put("path", withPath ? file.label() : null);
+    json.put("path", file.label());
     json.put("inode", file.inode().value());
     json.putAll(holder.json());
     json.put("pid", lock.pid());

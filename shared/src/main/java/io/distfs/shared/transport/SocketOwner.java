@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -43,7 +44,9 @@ final class SocketOwner {
   private static final int STATE = 3;
   private static final int UID = 7;
   private static final int INODE = 9;
-  private static final int ESTABLISHED = 1;
+
+  /** ESTABLISHED, and FIN_WAIT1 and 2: an HTTP client may close its half after the request. */
+  private static final Set<Integer> CONNECTED = Set.of(1, 4, 5);
 
   private static final int LOOKS_INTO_TABLES = 8;
 
@@ -81,7 +84,7 @@ final class SocketOwner {
 
   private static @Nullable Integer holder(InetSocketAddress there, InetSocketAddress here) {
     SocketDiag.End end = SocketDiag.find(there, here);
-    return end == null || end.state() != ESTABLISHED || end.inode() == 0 ? null : end.uid();
+    return end == null || !CONNECTED.contains(end.state()) || end.inode() == 0 ? null : end.uid();
   }
 
   static @Nullable Integer inTables(InetSocketAddress there, InetSocketAddress here)
@@ -124,7 +127,7 @@ final class SocketOwner {
 
   /** A socket that nobody holds open any more has no inode, and shows as root's. */
   private static boolean isOf(String[] fields, InetSocketAddress there, InetSocketAddress here) {
-    return Integer.parseInt(fields[STATE], 16) == ESTABLISHED
+    return CONNECTED.contains(Integer.parseInt(fields[STATE], 16))
         && !fields[INODE].equals("0")
         && address(fields[LOCAL]).equals(there.getAddress())
         && address(fields[REMOTE]).equals(here.getAddress());

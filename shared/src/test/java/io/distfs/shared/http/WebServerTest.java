@@ -24,6 +24,7 @@ import java.util.Map;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,11 +34,11 @@ class WebServerTest {
 
   @TempDir private Path folder;
   private final HostPort address = FreePort.next();
-  private final Map<String, Route> routes =
-      new HashMap<>(Endpoints.of(new Metrics(), () -> "no leader"));
+  private final Metrics metrics = new Metrics();
+  private final Map<String, Route> routes = new HashMap<>(Endpoints.of(metrics, () -> "no leader"));
 
   WebServerTest() {
-    routes.put("/", request -> WebResponse.text(200, "privileged " + request.isPrivileged()));
+    routes.put("/", () -> WebResponse.text(200, "/private"));
   }
 
   private HttpSettings settings(@Nullable Path token) {
@@ -71,8 +72,7 @@ class WebServerTest {
   void onlyReadsOfFixedRoutesAreServed() throws IOException {
     try (WebServer _ = new WebServer(settings(null), () -> routes, PATIENCE)) {
       assertThat(request("GET /"))
-          .contains(
-              " 200 ", "default-src 'self'; frame-ancestors 'none'", "nosniff", "privileged true")
+          .contains(" 200 ", "default-src 'self'; frame-ancestors 'none'", "nosniff", "/private")
           .doesNotContainIgnoringCase("access-control");
       assertThat(request("HEAD /")).contains(" 200 ").endsWith("\r\n\r\n");
       assertThat(request("GET /readyz")).contains(" 503 ", "no leader");
@@ -83,6 +83,35 @@ class WebServerTest {
       assertThat(request("GET /%zz")).contains(" 400 ");
       assertThat(get("Cookie: " + "x".repeat(8200))).contains(" 431 ");
     }
+  }
+
+  @Test
+  @Tag("root")
+  void otherUsersGetNoPath() throws IOException {
+    metrics.gauges(
+        "things",
+        "Things.",
+        List.of("future", "kind"),
+        out -> List.of("/private", "a:\\\"/private\n").forEach(path -> out.add(7, path, "plain")));
+    try (WebServer _ = new WebServer(settings(null), () -> routes, PATIENCE)) {
+      assertThat(request("GET /metrics")).contains("future=\"/private\"");
+      assertThat(getAsNobody("/")).contains(" 403 ", "http-token-file").doesNotContain("private");
+      assertThat(getAsNobody("/healthz")).contains(" 200 ");
+      String scrape = getAsNobody("/metrics");
+      assertThat(scrape).doesNotContain("private");
+      assertThat(scrape.lines().filter(line -> line.endsWith("kind=\"plain\"} 7.0")).distinct())
+          .hasSize(2);
+    }
+  }
+
+  private String getAsNobody(String path) throws IOException {
+    String script =
+        "exec 3<>/dev/tcp/%s/%d; printf 'GET %s HTTP/1.1\\r\\nHost: localhost\\r\\n\\r\\n' >&3; cat <&3"
+            .formatted(address.host(), address.port(), path);
+    Process reader =
+        new ProcessBuilder("setpriv", "--reuid=65534", "--clear-groups", "bash", "-c", script)
+            .start();
+    return new String(reader.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.distfs.integration.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.distfs.client.admin.AdminSession;
@@ -141,10 +142,12 @@ final class DashboardIT {
 
       assertThat(get(0, url + "api/v1/", "status", "servers", "mounts", "locks"))
           .contains("\"serversAlive\"", "\"appliedIndex\"", "\"dirtyBytes\"", "/file");
-      assertThat(get(65_534, url + "api/", "v1/locks", "overview"))
+      assertThatThrownBy(() -> get(65_534, url + "api/", "overview"))
           .as("for other users")
-          .contains("\"flock\"")
-          .doesNotContain("/file");
+          .hasMessageContaining("HTTP Error 403");
+      assertThat(get(65_534, url, "metrics"))
+          .contains("distfs_")
+          .doesNotContainPattern("=\"[^\"]*/");
     }
   }
 

@@ -190,9 +190,12 @@ final class ScopedMountsIT {
   void onlyAnAdminTokenHasNoScope() {
     onServer(
         """
-    scope() { distfs token mount "$@"; distfs token list --json | jq -c 'max_by(.number).scope'; }
-    [[ $(scope | tail -1) == "$(scope --path / | tail -1)" ]]
-    [[ $(scope --admin | tail -1) == null ]]
+    scope() {
+      distfs token mount "$@" >/dev/null
+      distfs token list --json | python3 -c 'import json, sys; print(json.load(sys.stdin)[-1]["scope"])'
+    }
+    [[ $(scope) == "$(scope --path /)" ]]
+    [[ $(scope --admin) == None ]]
     """);
   }
 
