@@ -45,6 +45,8 @@ _distfs() {
     _distfs_words "set list --help"
   elif [[ ${COMP_WORDS[1]} == quota && ${COMP_WORDS[2]} == set ]]; then
     _distfs_words "--user --group --servers --json --help"
+  elif [[ ${COMP_WORDS[1]} == upgrade ]]; then
+    _distfs_words "--now --force --servers --json --help"
   elif [[ ${COMP_WORDS[1]} == migrate ]]; then
     _distfs_words "--now --wait --timeout --servers --json --help"
   elif ((COMP_CWORD == 2)) && [[ ${COMP_WORDS[1]} == stores ]]; then

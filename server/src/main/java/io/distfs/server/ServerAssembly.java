@@ -74,7 +74,7 @@ public final class ServerAssembly implements AutoCloseable {
     try {
       DataFolder folder = closing.add("data folder", DataFolder.open(settings.data()));
       formatted = folder.self();
-      network = new ServerNetwork(settings, parts.platform(), folder.layout());
+      network = new ServerNetwork(settings, parts.platform(), folder);
       wiring =
           new ServerWiring(
               new ServerWiring.Parts(

@@ -13,6 +13,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.LevelPlan;
+import io.distfs.shared.message.UpgradeRequest;
 import io.distfs.shared.message.VerifyReport;
 import io.distfs.shared.transport.AdminCall;
 import io.distfs.shared.transport.MessageKind;
@@ -59,7 +60,8 @@ class UpgradeTest {
       Path socket = cluster.data(server).resolve("admin");
       return Optional.of(
           UpgradeCodec.decodePlan(
-              AdminCall.ask(socket, MessageKind.UPGRADE, UpgradeCodec.encode(true), SOON)));
+              AdminCall.ask(
+                  socket, MessageKind.UPGRADE, UpgradeCodec.encode(UpgradeRequest.NOW), SOON)));
     } catch (NotLeaderException _) {
       return Optional.empty();
     } catch (FsException e) {

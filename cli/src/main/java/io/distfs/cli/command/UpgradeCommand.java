@@ -21,7 +21,8 @@ import picocli.CommandLine.Option;
     description = {
       "Enable the features of a new version, after one day in which you can roll back.",
       "Run this on a server, as root or the server's user. Exits with status 1 if a"
-          + " server still runs an older version."
+          + " server still runs an older version.",
+      "The features wait for clients of an older version on the servers' machines, which this command names."
     })
 final class UpgradeCommand implements Callable<Integer> {
   private static final Duration BEGIN_MAX = Duration.ofSeconds(30);
@@ -32,27 +33,39 @@ final class UpgradeCommand implements Callable<Integer> {
   @Option(names = "--now", description = "Enable them now; rollback is then impossible.")
   private boolean now;
 
+  @Option(
+      names = "--force",
+      description =
+          "As --now, even if the servers will then refuse older clients on their machines.")
+  private boolean force;
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     try (AdminClient client = options.client()) {
-      LevelPlan plan = client.upgrade(now);
-      ClusterState state = now ? begun(client, plan) : client.clusterState();
+      LevelPlan plan = request(client);
+      ClusterState state = now || force ? begun(client, plan) : client.clusterState();
       UpgradeView view = new UpgradeView(state, plan, ZoneId.systemDefault());
       options.print(view::json, view::text);
       return view.laggards().isEmpty() ? ExitCodes.OK : ExitCodes.PROBLEMS;
     }
   }
 
+  private LevelPlan request(AdminClient client) {
+    return force ? client.forceUpgrade() : client.upgrade(now);
+  }
+
   /** Waits until a leader has enabled the level, and returns that leader's state. */
-  private static ClusterState begun(AdminClient client, LevelPlan plan)
-      throws InterruptedException {
+  private ClusterState begun(AdminClient client, LevelPlan plan) throws InterruptedException {
     long until = System.nanoTime() + BEGIN_MAX.toNanos();
     String obstacle = "";
     while (System.nanoTime() - until < 0) {
       try {
         ClusterState state = client.clusterState();
         if (state.local().level() < plan.level()) {
-          renew(client, state, plan);
+          if (state.hasLeader()) {
+            // A plan is lost with its leader, and a new one has yet to hear from the local clients.
+            LevelPlan _ = request(client);
+          }
         } else if (!state.reports().isEmpty()) { // they name the version, and only a leader has any
           return state;
         }
@@ -70,13 +83,5 @@ final class UpgradeCommand implements Callable<Integer> {
             + BEGIN_MAX.toSeconds()
             + " s"
             + obstacle);
-  }
-
-  /** A plan is not in the log, so it is lost with a leader that had no time to pass it on. */
-  private static void renew(AdminClient client, ClusterState state, LevelPlan wanted) {
-    LevelPlan known = state.local().plan();
-    if (state.hasLeader() && (known == null || known.beginsSeconds() > wanted.beginsSeconds())) {
-      LevelPlan _ = client.upgrade(true);
-    }
   }
 }

@@ -24,6 +24,7 @@ import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.LevelPlan;
 import io.distfs.shared.message.Query;
+import io.distfs.shared.message.UpgradeRequest;
 import io.distfs.shared.message.VerifyQuestion;
 import io.distfs.shared.message.VerifyReport;
 import io.distfs.shared.runtime.Futures;
@@ -230,10 +231,23 @@ public final class AdminClient implements AutoCloseable {
    * Has the newest level that all servers know begin, after a day or now. Where they know nothing
    * newer the answer is the level there is.
    *
-   * @throws FsException with what is in the way
+   * @throws FsException with what is in the way; EBUSY names the local clients for which the level
+   *     waits
    */
   public LevelPlan upgrade(boolean now) {
-    return askSocket(AdminRpcs.UPGRADE, now);
+    return askSocket(AdminRpcs.UPGRADE, now ? UpgradeRequest.NOW : UpgradeRequest.AFTER_TRIAL);
+  }
+
+  /** As {@code upgrade(true)}, even if the level locks local clients out. */
+  public LevelPlan forceUpgrade() {
+    try {
+      return askSocket(AdminRpcs.UPGRADE, UpgradeRequest.FORCED);
+    } catch (FsException e) {
+      if (e.errno() != Errno.EBADMSG) {
+        throw e;
+      }
+      return upgrade(true); // a leader of 0.4.0 waits for no client
+    }
   }
 
   /**

@@ -33,6 +33,7 @@ import io.distfs.server.space.SpaceAdmission;
 import io.distfs.server.task.TaskLane;
 import io.distfs.server.task.TaskRunner;
 import io.distfs.server.task.TaskSpec;
+import io.distfs.server.upgrade.LocalClients;
 import io.distfs.shared.health.Health;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.inspect.MountReport;
@@ -71,6 +72,7 @@ public final class MetadataServices {
   private final SystemCommands commands;
   private final LeaderDuties duties;
   private final ScopeChecks scopes;
+  private final LocalClients localClients;
 
   /**
    * Builds the services and has them follow the state. Starts no task, so it needs no server.
@@ -90,7 +92,8 @@ public final class MetadataServices {
     desk = new LeaseDesk(context, batcher, watch::isStale);
     commands = new SystemCommands(batcher, desk);
     positions = new OrphanPositions(context, commands);
-    sessions = new SessionService(context, watch, readOnly, positions, scopes);
+    localClients = new LocalClients(state);
+    sessions = new SessionService(context, watch, readOnly, positions, scopes, localClients);
     expiry =
         new SessionExpiry(
             context, new SessionExpiry.Parts(watch, desk.leases(), commands, readOnly, positions));
@@ -254,6 +257,10 @@ public final class MetadataServices {
     routes.handle(MetadataRpcs.KEEP_ALIVE, sessions::keepAlive);
     routes.handle(MetadataRpcs.AWAIT_LOCK, locks::await);
     routes.handle(MetadataRpcs.WITHDRAW_LOCK, locks::withdraw);
+  }
+
+  LocalClients localClients() {
+    return localClients;
   }
 
   void register(Routes routes) {

@@ -1,5 +1,6 @@
 package io.distfs.server.assembly;
 
+import io.distfs.server.cluster.DataFolder;
 import io.distfs.server.cluster.FolderLayout;
 import io.distfs.server.raft.RaftMember;
 import io.distfs.server.security.Whereabouts;
@@ -12,9 +13,11 @@ import io.distfs.shared.key.KeyDirectory;
 import io.distfs.shared.key.KeyHolder;
 import io.distfs.shared.key.KeyId;
 import io.distfs.shared.key.NodeKey;
+import io.distfs.shared.message.FeatureLevel;
 import io.distfs.shared.transport.ClientTls;
 import io.distfs.shared.transport.Identity;
 import io.distfs.shared.transport.Listener;
+import io.distfs.shared.transport.LocalAccess;
 import io.distfs.shared.transport.OtherUsers;
 import io.distfs.shared.transport.PeerRpc;
 import io.distfs.shared.transport.Reception;
@@ -26,6 +29,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +40,11 @@ import org.jspecify.annotations.Nullable;
 public final class ServerNetwork {
   private final ServerSettings settings;
   private final Platform platform;
+  private final FolderLayout layout;
   private final @Nullable NodeKey key;
+
+  /** That of the formatting, until the state is open. */
+  private volatile IntSupplier level;
 
   /** As long as there is no state nobody's key counts. */
   private volatile KeyDirectory known = _ -> null;
@@ -52,7 +60,9 @@ public final class ServerNetwork {
    * @throws FsException EINVAL for an address nobody could connect to, EHOSTDOWN for an unknown
    *     host; as {@link NodeKey#loadOrMake}
    */
-  public ServerNetwork(ServerSettings settings, Platform platform, FolderLayout layout) {
+  public ServerNetwork(ServerSettings settings, Platform platform, DataFolder folder) {
+    this.layout = folder.layout();
+    this.level = folder::level;
     this.platform = platform;
     this.settings = settings;
     InetAddress listen = settings.listenOn();
@@ -92,8 +102,9 @@ public final class ServerNetwork {
     return key;
   }
 
-  /** Whose keys count from now on, and where the servers are. */
-  void follow(KeyDirectory keys, Whereabouts whereabouts) {
+  /** Whose keys count from now on, where the servers are, and the feature level. */
+  void follow(KeyDirectory keys, Whereabouts whereabouts, IntSupplier currentLevel) {
+    level = currentLevel;
     known = keys;
     servers = () -> addresses(whereabouts.all());
   }
@@ -118,8 +129,11 @@ public final class ServerNetwork {
           }
         };
     ServerTls tls = key == null ? null : new ServerTls(key, keys, () -> servers.get());
+    LocalAccess local =
+        new LocalAccess(layout.root(), () -> level.getAsInt() >= FeatureLevel.SAFE_DEFAULTS);
     return platform.listen(
-        TransportServer.Settings.of(settings.listen(), settings.otherUsers(), tls), reception);
+        TransportServer.Settings.of(settings.listen(), settings.otherUsers(), tls).with(local),
+        reception);
   }
 
   /** Those given as numbers: to look names up would take time at each connection. */

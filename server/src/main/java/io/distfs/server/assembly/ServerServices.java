@@ -108,7 +108,8 @@ final class ServerServices {
             core.board(),
             commands,
             ServerWiring::wallClock,
-            core.peers()::announced),
+            core.peers()::announced,
+            metadata.localClients()),
         core.folder().layout().upgrade());
   }
 
@@ -217,7 +218,12 @@ final class ServerServices {
     disks.register(routes);
     routes.handle(AdminRpcs.UPGRADE, upgrades::upgrade);
     routes.handle(ClusterRpcs.CLUSTER, (_, call) -> cluster.cluster(call));
-    routes.handle(ClusterRpcs.SERVER_REPORT, cluster::report);
+    routes.handle(
+        ClusterRpcs.SERVER_REPORT,
+        (report, call) -> {
+          metadata.localClients().heard(report.server(), call.request());
+          cluster.report(report, call);
+        });
     routes.serve(MonitoringRpcs.SERVER_LOAD, _ -> parts.rpcMetrics().load());
     return routes;
   }

@@ -133,7 +133,7 @@ public final class ServerWiring {
 
     // Pools, network, consensus.
     ServerPools pools = ServerPools.start(closing, server.metrics());
-    network.follow(storage.keys(), storage.peers());
+    network.follow(storage.keys(), storage.peers(), state::level);
     PeerRpc rpc = closing.add("rpc client", network.client(identity));
     RpcMetrics rpcMetrics = new RpcMetrics(server.metrics());
     rpc.measureWith(rpcMetrics);

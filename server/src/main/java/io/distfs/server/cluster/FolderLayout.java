@@ -17,6 +17,7 @@ import java.nio.file.Path;
  * runs.json      the runs of this server, which the progress marks of its disks name
  * predecessor.json the replaced server, whose disks are adopted
  * admin          the socket that takes what changes the cluster
+ * local-secret   what clients of this machine prove that they can read
  * key.p12        by which other machines know this server; not there if only its own reaches it
  * neighbours.json the servers of other machines, until the state tells of them
  * endorsements.json other servers' signatures of its key

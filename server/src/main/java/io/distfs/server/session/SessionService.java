@@ -7,6 +7,7 @@ import io.distfs.rules.row.SessionTerm;
 import io.distfs.server.access.ScopeChecks;
 import io.distfs.server.metadata.MetadataContext;
 import io.distfs.server.metadata.ReadGate;
+import io.distfs.server.upgrade.LocalClients;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.SessionId;
@@ -32,6 +33,7 @@ public final class SessionService {
   private final SessionOwners owners;
   private final OrphanPositions positions;
   private final ScopeChecks scopes;
+  private final LocalClients localClients;
   private final ReadGate keepAlives;
   private final LongSupplier nanoClock;
   private final int sessionMillis;
@@ -42,7 +44,9 @@ public final class SessionService {
       SessionWatch watch,
       ReadOnlySessions readOnly,
       OrphanPositions positions,
-      ScopeChecks scopes) {
+      ScopeChecks scopes,
+      LocalClients localClients) {
+    this.localClients = localClients;
     this.scopes = scopes;
     this.positions = positions;
     this.watch = watch;
@@ -59,7 +63,7 @@ public final class SessionService {
    */
   public void keepAlive(KeepAlive message, Call<KeepAlive.Reply> call) {
     SessionId session = message.session();
-    owners.require(call.request(), session);
+    requireOwner(call.request(), session);
     enterKeepAlive(
         session,
         (snapshot, _) -> call.reply(renew(call.request(), message, snapshot)),
@@ -110,11 +114,13 @@ public final class SessionService {
   /** ESTALE unless the request's key may use the session; see {@link SessionOwners}. */
   public void requireOwner(Request request, SessionId session) {
     owners.require(request, session);
+    localClients.heard(session, request);
   }
 
   /** The same, for every session that a command acts for. */
   public void requireOwner(Request request, Command command) {
     owners.require(request, command);
+    localClients.heard(command.session(), request);
   }
 
   /** Counts a command as a keep-alive of its session. */

@@ -12,6 +12,7 @@ import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.json.JsonFile;
 import io.distfs.shared.message.LevelPlan;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.UpgradeRequest;
 import io.distfs.shared.route.Call;
 import io.distfs.shared.runtime.Scheduler;
 import java.io.IOException;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,6 +47,7 @@ public final class Upgrades {
   private final SystemCommands commands;
   private final Supplier<Timestamp> clock;
   private final Supplier<ClusterMap> announced;
+  private final LocalClients localClients;
   private final Path file;
 
   /** Held while the file is written, a few times in its life. */
@@ -59,7 +62,8 @@ public final class Upgrades {
       ReportBoard board,
       SystemCommands commands,
       Supplier<Timestamp> clock,
-      Supplier<ClusterMap> announced) {}
+      Supplier<ClusterMap> announced,
+      LocalClients localClients) {}
 
   /**
    * Goes on with the plan in the file, if there is one.
@@ -73,6 +77,7 @@ public final class Upgrades {
     this.commands = parts.commands();
     this.clock = parts.clock();
     this.announced = parts.announced();
+    this.localClients = parts.localClients();
     this.file = file;
     this.plan = Files.exists(file) ? JsonFile.read(file, LevelPlan.class) : null;
   }
@@ -110,9 +115,9 @@ public final class Upgrades {
 
   /**
    * {@code UPGRADE}: to the leader, over its admin socket. Where the servers know nothing newer the
-   * answer is the level there is.
+   * answer is the level there is. EBUSY names the local clients for which the plan waits.
    */
-  public void upgrade(boolean now, Call<LevelPlan> call) {
+  public void upgrade(UpgradeRequest request, Call<LevelPlan> call) {
     if (!raft.isLeader()) {
       call.redirect(raft.leader());
       return;
@@ -130,25 +135,45 @@ public final class Upgrades {
       call.reply(there);
       return;
     }
-    long seconds = clock.get().seconds() + (now ? 0 : TRIAL.toSeconds());
+    long seconds =
+        clock.get().seconds() + (request == UpgradeRequest.AFTER_TRIAL ? TRIAL.toSeconds() : 0);
     LevelPlan next = new LevelPlan(ready.level(), seconds);
     LevelPlan known = plan();
     if (known != null && known.level() == next.level() && known.beginsSeconds() < seconds) {
       next = known; // asked for again: the day does not begin anew
     }
-    keep(next);
-    tick();
+    follow(next);
+    LocalClients.Unproven unproven =
+        request == UpgradeRequest.FORCED
+            ? LocalClients.Unproven.NONE
+            : localClients.lockedOutBy(next.level());
+    if (!unproven.names().isEmpty()) {
+      throw new FsException(
+          Errno.EBUSY,
+          ("feature level %d is planned, but waits for local clients that are older than 0.5.0, cannot read"
+                  + " their server's local-secret, or do not respond: %s. Upgrade, stop or evict them;"
+                  + " 'distfs upgrade --force' locks them out")
+              .formatted(next.level(), String.join(", ", unproven.names())));
+    }
+    enableIfDue(_ -> unproven);
     call.reply(next);
   }
 
   /** One look at the plan, about once a second on the leader. */
   public void tick() {
+    enableIfDue(localClients::lockedOutBy);
+  }
+
+  private void enableIfDue(IntFunction<LocalClients.Unproven> lockedOut) {
     LevelPlan due = plan();
     if (due == null || clock.get().seconds() < due.beginsSeconds()) {
       return;
     }
     Readiness ready = Readiness.of(announced.get(), board.members());
     if (ready.allows(due.level())) {
+      if (!lockedOut.apply(due.level()).equals(LocalClients.Unproven.NONE)) {
+        return;
+      }
       LOG.info("all servers support feature level {}; enabling it", due.level());
       var _ =
           commands

@@ -13,6 +13,7 @@ import io.distfs.shared.message.LevelPlan;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.ServerRequest;
 import io.distfs.shared.message.StoreChange;
+import io.distfs.shared.message.UpgradeRequest;
 import io.distfs.shared.store.BackupNote;
 import io.distfs.shared.store.BackupState;
 import io.distfs.shared.store.StoreRequest;
@@ -44,8 +45,7 @@ public final class AdminRpcs {
           new WireCodec<>(MemberCodec::encode, MemberCodec::decode),
           new WireCodec<>(MemberCodec::encodeNumber, MemberCodec::decodeNumber));
 
-  /** The request says whether to skip the trial period. */
-  public static final Rpc<Boolean, LevelPlan> UPGRADE =
+  public static final Rpc<UpgradeRequest, LevelPlan> UPGRADE =
       new Rpc<>(
           MessageKind.UPGRADE,
           new WireCodec<>(UpgradeCodec::encode, UpgradeCodec::decode),

@@ -5,6 +5,8 @@ import io.distfs.shared.error.FsException;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -26,6 +28,7 @@ final class Greeter extends ChannelInboundHandlerAdapter {
   private final Listener listener;
   private State state = State.WAITS_FOR_HELLO;
   private boolean ended;
+  private boolean isOwnerTrusted;
   private @Nullable Hello met;
 
   private enum State {
@@ -74,14 +77,7 @@ final class Greeter extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelActive(ChannelHandlerContext context) {
-    var _ =
-        FrameEncoder.write(
-            context.channel(),
-            FrameType.REQUEST,
-            MessageKind.HELLO.number(),
-            HELLO_REQUEST_ID,
-            Hello.of(identity).encode(),
-            Payload.empty());
+    sendHello(context, Hello.of(identity).encodeOfferingProof());
     // A server that has just proved its key is not paused, at most busy.
     long millis = owners == null ? Tls.HANDSHAKE_MILLIS_MAX : HELLO_MILLIS_MAX;
     var _ =
@@ -103,6 +99,17 @@ final class Greeter extends ChannelInboundHandlerAdapter {
                 },
                 millis,
                 TimeUnit.MILLISECONDS);
+  }
+
+  private static void sendHello(ChannelHandlerContext context, ByteBuffer header) {
+    var _ =
+        FrameEncoder.write(
+            context.channel(),
+            FrameType.REQUEST,
+            MessageKind.HELLO.number(),
+            HELLO_REQUEST_ID,
+            header,
+            Payload.empty());
   }
 
   @Override
@@ -133,6 +140,11 @@ final class Greeter extends ChannelInboundHandlerAdapter {
       failed(context, FailureCodec.decodeError(frame.header()));
       return;
     }
+    if (owners != null && !isOwnerTrusted && LocalSecret.isChallenge(frame.header())) {
+      state = State.LOOKS_WHOSE_IT_IS;
+      judge(context, refusal -> prove(context, frame.header(), refusal));
+      return;
+    }
     try {
       met = Hello.decode(frame.header());
       agreement.met(met);
@@ -144,9 +156,24 @@ final class Greeter extends ChannelInboundHandlerAdapter {
     judge(context, refusal -> judged(context, refusal));
   }
 
+  /** Only to a trusted server, which then sends its HELLO. */
+  private void prove(
+      ChannelHandlerContext context, ByteBuffer challenge, @Nullable String refusal) {
+    if (refusal != null) {
+      end(context, Errno.EHOSTDOWN, refusal);
+      return;
+    }
+    isOwnerTrusted = true;
+    state = State.WAITS_FOR_HELLO;
+    InetSocketAddress server = (InetSocketAddress) context.channel().remoteAddress();
+    Thread.ofVirtual()
+        .name("distfs-proof-" + server)
+        .start(() -> sendHello(context, LocalSecret.prove(challenge, server)));
+  }
+
   /** On this machine by its owner; one on another has proved its key already. */
   private void judge(ChannelHandlerContext context, Consumer<@Nullable String> told) {
-    if (owners == null) {
+    if (owners == null || isOwnerTrusted) {
       told.accept(null);
     } else {
       owners.judge(context, told);

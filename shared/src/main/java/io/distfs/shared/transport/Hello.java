@@ -15,13 +15,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *  0       4        5         6       7        8                   24          26
- *  | magic | lowest | highest | role  | zero   | cluster id        | server id | zero |
+ *  | magic | lowest | highest | role  | flags  | cluster id        | server id | zero |
  *  | "DFSH"| u8     | u8      | u8    | u8     | 16, as in its text| u16       | u16  |
  * </pre>
  *
  * The versions are those of the messages inside the frames. A server's introduction follows as
  * fields with tags; programs that know of none ignore it. A cluster id of zeros means "not known
- * yet", a server id of 0 "none".
+ * yet", a server id of 0 "none". Flag 1 says that the sender answers a challenge of the {@link
+ * LocalSecret}; 0.4.0 ignores it.
  */
 record Hello(
     int versionLowest, int versionHighest, Identity identity, @Nullable Introduction introduction) {
@@ -34,6 +35,8 @@ record Hello(
   static final int BYTES = 28;
 
   private static final int ROLE_AT = 6;
+  private static final int FLAGS_AT = 7;
+  private static final byte OFFERS_PROOF = 1;
   private static final int CLUSTER_AT = 8;
   private static final int SERVER_AT = 24;
 
@@ -70,6 +73,19 @@ record Hello(
         .putShort((short) 0)
         .put(more)
         .flip();
+  }
+
+  /** As {@link #encode}, with the flag that asks a local server for a challenge. */
+  ByteBuffer encodeOfferingProof() {
+    return encode().put(FLAGS_AT, OFFERS_PROOF);
+  }
+
+  /** Whether a frame is a HELLO with that flag. */
+  static boolean offersProof(Frame frame) {
+    ByteBuffer fields = frame.header().slice();
+    return frame.kind() == MessageKind.HELLO.number()
+        && fields.remaining() >= BYTES
+        && (fields.get(FLAGS_AT) & OFFERS_PROOF) != 0;
   }
 
   /**

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param key which key the sender has proved to hold; null on this machine
  * @param holder whose that key is; null on this machine, and where the cluster does not know it
  * @param fromServer whether the sender introduced itself as a server; grants no rights
+ * @param lacksProof whether a local sender has not proved the {@link LocalSecret}, or a remote one
+ *     is too old to do so on its own machine
  */
 public record Request(
     MessageKind kind,
@@ -24,7 +26,19 @@ public record Request(
     Payload payload,
     @Nullable KeyId key,
     @Nullable KeyHolder holder,
-    boolean fromServer) {
+    boolean fromServer,
+    boolean lacksProof) {
+  /** A request whose sender lacks no proof. */
+  public Request(
+      MessageKind kind,
+      ByteBuffer header,
+      Payload payload,
+      @Nullable KeyId key,
+      @Nullable KeyHolder holder,
+      boolean fromServer) {
+    this(kind, header, payload, key, holder, fromServer, false);
+  }
+
   /** A request from a client. */
   public Request(
       MessageKind kind,

@@ -46,6 +46,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
   private @Nullable Hello peer;
   private @Nullable UploadClaim arriving;
   private boolean hasRequested;
+  private boolean lacksProof;
   private @Nullable ScheduledFuture<?> waitForHello;
 
   /**
@@ -181,6 +182,8 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         remote.says(hello.identity());
       }
       peer = hello;
+      lacksProof =
+          remote == null ? SecretCheck.isUnproven(context.channel()) : !Hello.offersProof(frame);
       stopWaitingForHello();
       Hello answer = Hello.of(here, reception.introducer().introduction(hello.identity()));
       var _ = send(context.channel(), FrameType.REPLY_OK, frame, answer.encode());
@@ -224,7 +227,8 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
             payload,
             remote == null ? null : remote.key(),
             remote == null ? null : remote.holder(),
-            peer != null && peer.identity().role() == Identity.Role.SERVER);
+            peer != null && peer.identity().role() == Identity.Role.SERVER,
+            lacksProof);
 
     ErrorResponses.guard(kind, responder, () -> handler.handle(request, responder));
   }

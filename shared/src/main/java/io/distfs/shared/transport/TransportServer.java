@@ -23,6 +23,7 @@ import java.net.Socket;
 import java.net.UnknownHostException;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +58,7 @@ public final class TransportServer implements Listener {
 
   private final HostPort address;
   private final boolean checksOwners;
+  private final @Nullable Supplier<SecretCheck> secretChecks;
   private final TlsPolicy policy;
   private final @Nullable Remote remote;
   private final ChannelGroup listeners = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
@@ -73,19 +75,36 @@ public final class TransportServer implements Listener {
    * @param otherUsers of this machine; those of others are let in by whoever listens beyond
    *     loopback
    * @param tls lets in other machines by their keys; null for none
+   * @param local null to know local clients by their user ID alone
    */
   public record Settings(
       HostPort listen,
       boolean beyondLoopback,
       int threads,
       OtherUsers otherUsers,
-      @Nullable ServerTls tls) {
+      @Nullable ServerTls tls,
+      @Nullable LocalAccess local) {
     private static final int THREADS_MAX = 64;
 
     public Settings {
       if (threads < 1 || threads > THREADS_MAX) {
         throw new FsException(Errno.EINVAL, threads + " event loops, want 1.." + THREADS_MAX);
       }
+    }
+
+    /** Without a local secret. */
+    public Settings(
+        HostPort listen,
+        boolean beyondLoopback,
+        int threads,
+        OtherUsers otherUsers,
+        @Nullable ServerTls tls) {
+      this(listen, beyondLoopback, threads, otherUsers, tls, null);
+    }
+
+    /** The same with a local secret. */
+    public Settings with(LocalAccess access) {
+      return new Settings(listen, beyondLoopback, threads, otherUsers, tls, access);
     }
 
     /** Without a key. */
@@ -119,6 +138,8 @@ public final class TransportServer implements Listener {
     ServerTls tls = settings.tls();
     this.checksOwners =
         settings.otherUsers() == OtherUsers.REFUSED && (tls != null || !settings.beyondLoopback());
+    LocalAccess local = settings.local();
+    this.secretChecks = checksOwners && local != null ? secretChecks(local) : null;
     InetAddress host = resolve(settings);
     this.remote =
         tls == null
@@ -136,6 +157,11 @@ public final class TransportServer implements Listener {
     if (tls != null && !host.isLoopbackAddress() && !host.isAnyLocalAddress()) {
       listen(InetAddress.getLoopbackAddress());
     }
+  }
+
+  private static Supplier<SecretCheck> secretChecks(LocalAccess local) {
+    LocalSecret secret = new LocalSecret(local.directory());
+    return () -> new SecretCheck(secret, local.requiresProof());
   }
 
   /**
@@ -235,6 +261,9 @@ public final class TransportServer implements Listener {
         .addLast(new FlushConsolidationHandler(SocketOptions.FLUSHES_JOINED_MAX, true), decoder);
     if (checksOwners) {
       channel.pipeline().addLast(new OwnerCheck());
+    }
+    if (secretChecks != null) {
+      channel.pipeline().addLast(secretChecks.get());
     }
     channel.pipeline().addLast(connection(decoder, null));
   }

@@ -33,6 +33,7 @@ import io.distfs.shared.message.RepairStatus;
 import io.distfs.shared.message.ReportReply;
 import io.distfs.shared.message.ServerReport;
 import io.distfs.shared.message.StateSum;
+import io.distfs.shared.message.UpgradeRequest;
 import io.distfs.shared.message.VectorRead;
 import io.distfs.shared.message.VerifyQuestion;
 import io.distfs.shared.message.VerifyReport;
@@ -332,7 +333,8 @@ final class Samples {
                 98),
             IntroductionCodec::encode,
             Samples::introduction),
-        new Sample<>("cluster/upgrade", true, UpgradeCodec::encode, UpgradeCodec::decode),
+        new Sample<>(
+            "cluster/upgrade", UpgradeRequest.NOW, UpgradeCodec::encode, UpgradeCodec::decode),
         new Sample<>(
             "cluster/upgrade-reply",
             new LevelPlan(2, 1_700_000_000),

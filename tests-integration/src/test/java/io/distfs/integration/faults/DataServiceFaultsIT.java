@@ -48,7 +48,7 @@ final class DataServiceFaultsIT {
   @BeforeAll
   void start(@TempDir Path shared) {
     folder = shared;
-    cluster = TestCluster.start(folder, 3);
+    cluster = TestCluster.admittingReleasedMounts(folder, 3);
     one = TestMount.of(cluster, folder.resolve("one"));
     other = TestMount.of(cluster, folder.resolve("other"));
     sh("distfs set $one trash=7d; head -c 4M /dev/urandom >noise");

@@ -36,6 +36,14 @@ public final class TestCluster implements AutoCloseable {
     return start(folders(folder, count), CAPACITY, List.of());
   }
 
+  /** What lets local mounts of 0.4.0 and earlier in, which cannot prove the local secret. */
+  public static final String ADMITS_RELEASED_MOUNTS = "other-users: allowed";
+
+  /** As {@link #start(Path, int)}, with {@link #ADMITS_RELEASED_MOUNTS}. */
+  public static TestCluster admittingReleasedMounts(Path folder, int count) {
+    return start(folders(folder, count), CAPACITY, List.of(), ADMITS_RELEASED_MOUNTS);
+  }
+
   /** One server of an earlier version. */
   public static TestCluster released(ReleasedBuild build, Path folder) {
     TestCluster cluster =

@@ -10,6 +10,7 @@ import io.distfs.integration.harness.JoinedCluster;
 import io.distfs.integration.harness.JoinedCluster.Server;
 import io.distfs.integration.harness.ReleasedBuild;
 import io.distfs.integration.harness.ServerProcess;
+import io.distfs.integration.harness.TestCluster;
 import io.distfs.integration.harness.TestHosts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -103,7 +104,13 @@ final class NineServersIT {
 
   private Server install(int id) {
     Server server = cluster.install(id - 1);
-    server.process().configure(List.of("heal-after: 15s", "domain: rack-" + RACKS.charAt(id - 1)));
+    server
+        .process()
+        .configure(
+            List.of(
+                "heal-after: 15s",
+                "domain: rack-" + RACKS.charAt(id - 1),
+                TestCluster.ADMITS_RELEASED_MOUNTS));
     return server;
   }
 

@@ -136,6 +136,9 @@ class RollingUpgradeIT {
       awaitLevel(released.level());
       roll(released::bin, writers);
       roll(Checkout::bin, writers);
+      first.process().install(released::bin);
+      cluster.awaitWhole(first, 3); // by the released command, which the new level locks out here
+      first.process().install(Checkout::bin);
       cluster.distfs(first, "upgrade", "--now");
       awaitLevel(FeatureLevel.HIGHEST);
       for (String task : List.of("compact", "scrub", "rebalance", "heal")) {
@@ -151,7 +154,6 @@ class RollingUpgradeIT {
     cluster.distfs(first, "verify");
 
     first.process().install(released::bin);
-    cluster.awaitWhole(first, 3); // by the released command
     if (released.level() < FeatureLevel.HIGHEST) {
       assertCannotRollBack(first);
     }

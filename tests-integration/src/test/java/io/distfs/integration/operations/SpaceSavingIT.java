@@ -46,7 +46,7 @@ final class SpaceSavingIT {
   @BeforeAll
   void start(@TempDir Path shared) {
     folder = shared;
-    cluster = TestCluster.start(folder, 3);
+    cluster = TestCluster.admittingReleasedMounts(folder, 3);
     mount = TestMount.of(cluster, folder.resolve("mount"), "-o", "direct_io");
     admin = new AdminClient(HostPort.parseAll(cluster.addresses()));
     sh("seq -f 'line %g of a log' 900000 >$T/text; head -c 24M /dev/urandom >$T/noise");

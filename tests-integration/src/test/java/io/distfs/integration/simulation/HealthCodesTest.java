@@ -24,6 +24,7 @@ import io.distfs.shared.maintenance.Activity;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.ServerReport;
 import io.distfs.shared.message.StoreReport;
+import io.distfs.shared.message.UpgradeRequest;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.setting.Setting;
 import io.distfs.shared.setting.SettingsOwner;
@@ -294,7 +295,7 @@ class HealthCodesTest {
         SimulatedNetwork.adminSocket(cluster.address(FIRST)),
         Lane.CONTROL,
         MessageKind.UPGRADE,
-        RpcClient.Outgoing.of(UpgradeCodec.encode(true)));
+        RpcClient.Outgoing.of(UpgradeCodec.encode(UpgradeRequest.NOW)));
     awaitHealthy();
   }
 }

@@ -10,6 +10,7 @@ import io.distfs.integration.harness.Checkout;
 import io.distfs.integration.harness.FaultyProxy;
 import io.distfs.integration.harness.S3Server;
 import io.distfs.integration.harness.ServerProcess;
+import io.distfs.integration.harness.TestCluster;
 import io.distfs.integration.harness.TestMount;
 import io.distfs.server.object.ObjectStore;
 import io.distfs.shared.fs.ObjectId;
@@ -208,7 +209,7 @@ final class StoreTierIT {
   @Tag("full")
   void aMountOfVersion020ReadsAndOverwritesEveryClass() throws IOException {
     try (TestBucket bucket = new TestBucket(S3Server.Kind.GARAGE, folder);
-        Site site = new Site(folder, 3);
+        Site site = new Site(folder, 3, TestCluster.ADMITS_RELEASED_MOUNTS);
         TestMount old = site.oldMount()) {
       site.run(bucket.addCommand("cold"));
       String write =
