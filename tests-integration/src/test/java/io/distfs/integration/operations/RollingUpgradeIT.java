@@ -1,6 +1,7 @@
 package io.distfs.integration.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -73,11 +74,13 @@ class RollingUpgradeIT {
     Path unchanged = cluster.mount(first, 3);
     Path early = cluster.mount(first, CLIENT_HOST);
     Path late = cluster.mount(first, CLIENT_HOST);
+    List<Path> local = servers.subList(0, 2).stream().map(cluster::mount).toList();
 
     SteadyWriter writer = new SteadyWriter(unchanged, "old");
     try (writer) {
       takeOverUnderLoad(early, unchanged);
       roll(Checkout::bin, List.of(writer));
+      upgradeLocalMounts(local, unchanged);
       cluster.distfs(first, "upgrade", "--now");
       awaitLevel(FeatureLevel.HIGHEST);
       takeOverUnderLoad(late, unchanged);
@@ -90,6 +93,21 @@ class RollingUpgradeIT {
       assertThat(Files.readAllLines(Path.of(mount + ".log")))
           .filteredOn(line -> line.matches(".* session \\d+ opened"))
           .hasSize(1);
+    }
+  }
+
+  /** At least one of them is on a follower's machine, and reaches the leader with a key. */
+  private void upgradeLocalMounts(List<Path> local, Path remote) {
+    await()
+        .atMost(LIMIT)
+        .untilAsserted(
+            () ->
+                assertThatThrownBy(() -> cluster.distfs(servers.getFirst(), "upgrade"))
+                    .hasMessageContainingAll(local.getFirst() + " (", local.getLast() + " (")
+                    .hasMessageNotContaining(remote + " ("));
+    for (int i = 0; i < local.size(); i++) {
+      servers.get(i).host().ok(Checkout.bin("distfs-mount"), "--upgrade", local.get(i).toString());
+      cluster.trackDaemon(local.get(i));
     }
   }
 
