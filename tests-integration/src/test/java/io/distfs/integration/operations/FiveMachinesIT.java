@@ -85,7 +85,7 @@ final class FiveMachinesIT {
     assertThat(typed("c", "distfs-server join", token(begun)))
         .contains(answers(3, "c") + ". Files get three copies");
 
-    String forMounts = token(typed("a", "distfs token mount", ""));
+    String forMounts = token(typed("a", "distfs token mount --admin", ""));
     assertThat(typed("x", "distfs-mount --servers a,b,c /mnt/distfs", forMounts))
         .contains(
             "/mnt/distfs is mounted. To mount it at boot, add to /etc/fstab:  a,b,c /mnt/distfs fuse.distfs _netdev,nofail 0 0");
@@ -112,7 +112,7 @@ final class FiveMachinesIT {
     system("x")
         .run(
             "mkdir /run/secrets && echo %s >/run/secrets/distfs"
-                .formatted(token(run("a", "distfs token mount"))));
+                .formatted(token(run("a", "distfs token mount --admin"))));
     twice("x", "distfs-mount --servers a,b,c --token-file /run/secrets/distfs /mnt/distfs");
     assertThat(run("d", "! distfs-server join --replace 3 --token-file token"))
         .contains("server 3 is still running: stop it before it is replaced");
