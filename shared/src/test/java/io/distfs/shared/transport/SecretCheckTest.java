@@ -84,6 +84,7 @@ class SecretCheckTest {
   void clientThatOffersNoProofIsRefused() throws IOException {
     try (TransportServer _ = server(OtherUsers.REFUSED);
         Socket old = new Socket(address.host(), address.port())) {
+      old.setSoTimeout((int) DEADLINE.toMillis());
       ByteBuffer hello = Hello.of(Identity.client()).encode();
       old.getOutputStream().write(RawFrames.of(FrameType.REQUEST, MessageKind.HELLO, 0, hello, 0));
       assertThat(new String(old.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1))
