@@ -1,5 +1,6 @@
 package io.distfs.client;
 
+import io.distfs.client.call.CompoundCall;
 import io.distfs.client.machine.Machine;
 import io.distfs.client.nio.Caller;
 import io.distfs.client.vfs.ClientSettings;
@@ -197,6 +198,10 @@ public final class DistfsFilesystem implements AutoCloseable {
 
   /** Makes a directory and those above it, as far as they are missing. */
   public void createDirectories(String path) {
+    CompoundCall.run(() -> createMissing(path));
+  }
+
+  private void createMissing(String path) {
     StringBuilder here = new StringBuilder();
     for (String name : PathWalk.names(path)) {
       here.append('/').append(name);

@@ -20,7 +20,9 @@ import io.distfs.shared.fs.FileType;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.inspect.WaitReason;
+import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.MutationKind;
 import io.distfs.shared.message.Outcome;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -232,6 +234,9 @@ public final class WriteBehind {
     }
     queuedBytes.addAndGet(Foreseen.wireBytes(dirty.bytes()));
     pace.changed();
+    if (Footprint.of(dirty.change.mutation()).kind() != MutationKind.WRITE) {
+      metadata.noteChange();
+    }
   }
 
   /** About how many bytes the uncommitted changes take on the wire. */

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Cancellation {
   private static final ThreadLocal<@Nullable BooleanSupplier> CONDITION = new ThreadLocal<>();
+  private static final ThreadLocal<@Nullable BooleanSupplier> SUSPICION = new ThreadLocal<>();
 
   private Cancellation() {}
 
@@ -19,11 +20,26 @@ public final class Cancellation {
     CONDITION.set(condition);
   }
 
+  /** From now on this thread's caller may have been killed while the condition holds. */
+  public static void suspectWhen(BooleanSupplier condition) {
+    SUSPICION.set(condition);
+  }
+
   /** ETIMEDOUT if the call is cancelled: it ends as it would at its deadline. */
   public static void check() {
-    BooleanSupplier condition = CONDITION.get();
-    if (condition != null && condition.getAsBoolean()) {
+    if (holds(CONDITION.get())) {
       throw new FsException(Errno.ETIMEDOUT, "the caller was killed");
     }
+  }
+
+  /** Whether the caller is or may be gone, or its thread is interrupted. */
+  public static boolean isSuspected() {
+    return holds(CONDITION.get())
+        || holds(SUSPICION.get())
+        || Thread.currentThread().isInterrupted();
+  }
+
+  private static boolean holds(@Nullable BooleanSupplier condition) {
+    return condition != null && condition.getAsBoolean();
   }
 }

@@ -62,6 +62,15 @@ public final class Waiting {
     }
   }
 
+  /** Whether the future ends, in any way, within the limit as {@link #on} counts it. */
+  public static boolean endsWithin(CompletableFuture<?> future, Duration limit) {
+    try {
+      return on(future.handle((_, _) -> true), limit, "wait");
+    } catch (FsException _) { // the limit has passed: the derived future cannot fail
+      return false;
+    }
+  }
+
   /** As {@link #on} for a call that times out by itself, on lack of progress. */
   public static <T> T onTransfer(CompletableFuture<T> call) {
     until(call.handle((_, _) -> null));

@@ -178,6 +178,11 @@ final class LeaderFinder {
     }
   }
 
+  /** Whether the servers belong to another cluster by now, and so will decide no command. */
+  boolean isReplaced() {
+    return leader == null && successor != null;
+  }
+
   private void requireSameCluster() {
     String other = successor;
     if (leader == null && other != null) {

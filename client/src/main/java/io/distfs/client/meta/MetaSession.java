@@ -154,24 +154,48 @@ public final class MetaSession {
    * ended, outcome unknown both times.
    */
   public CompletableFuture<Outcome> submit(Mutation mutation) {
-    return send(
-        pipeline.addLike(mutation, () -> mutation, clock.runningNanos() + deadline.toNanos()));
+    return submit(mutation, false);
+  }
+
+  /**
+   * As {@link #submit(Mutation)}.
+   *
+   * @param awaitsDecision whether it times out only while it is unsent
+   */
+  CompletableFuture<Outcome> submit(Mutation mutation, boolean awaitsDecision) {
+    return send(pipeline.addLike(mutation, () -> mutation, timeout(awaitsDecision)));
+  }
+
+  private Timeout timeout(boolean onlyIfUnsent) {
+    return new Timeout(clock.runningNanos() + deadline.toNanos(), onlyIfUnsent);
   }
 
   /** As {@link #submit} without a deadline: it ends with its outcome, or with the session. */
   public CompletableFuture<Outcome> submitPatiently(Mutation mutation) {
     return send(
         pipeline.addLike(
-            mutation, () -> mutation, clock.runningNanos() + MutationPipeline.NEVER_NANOS));
+            mutation,
+            () -> mutation,
+            Timeout.at(clock.runningNanos() + MutationPipeline.NEVER_NANOS)));
   }
 
   /** As {@link #submit} for a mutation made up when it is numbered, briefly: under a lock. */
   public CompletableFuture<Outcome> submitNumbered(Supplier<@Nullable Mutation> make) {
-    return send(make, clock.runningNanos() + deadline.toNanos());
+    return send(make, timeout(false));
   }
 
-  /** As {@link #submit} for a mutation that makes an inode: called with its id when numbered. */
+  /**
+   * As {@link #submit(Mutation)} for a mutation that makes an inode, whose id it is given.
+   *
+   * @deprecated unused by the client; call {@link MetadataClient#make(Function)}
+   */
+  @Deprecated
   public CompletableFuture<Outcome> submitMake(Function<InodeId, Mutation> make) {
+    return submitMake(make, false);
+  }
+
+  /** As {@link #submit(Mutation, boolean)} for one that makes an inode, whose id it is given. */
+  CompletableFuture<Outcome> submitMake(Function<InodeId, Mutation> make, boolean awaitsDecision) {
     refillInodes();
     return send(
         () -> {
@@ -182,7 +206,7 @@ public final class MetaSession {
           }
           return make.apply(new InodeId(inode.getAsLong()));
         },
-        clock.runningNanos() + deadline.toNanos());
+        timeout(awaitsDecision));
   }
 
   /**
@@ -401,9 +425,8 @@ public final class MetaSession {
     return pipeline.openCount();
   }
 
-  private CompletableFuture<Outcome> send(
-      Supplier<@Nullable Mutation> supplier, long deadlineNanos) {
-    return send(pipeline.add(supplier, deadlineNanos));
+  private CompletableFuture<Outcome> send(Supplier<@Nullable Mutation> supplier, Timeout timeout) {
+    return send(pipeline.add(supplier, timeout));
   }
 
   private CompletableFuture<Outcome> send(PendingMutation entry) {
@@ -416,30 +439,26 @@ public final class MetaSession {
     if (!pipeline.resolve(entry)) {
       return;
     }
-    CompletableFuture<Void> _ =
-        when.thenRunAsync(
-            () -> {
-              try {
-                if (clock.runningNanos() - entry.deadlineNanos >= 0) {
-                  throw new FsException(
-                      Errno.ETIMEDOUT, "not applied: other mounts have not released their leases");
-                }
-                CompletableFuture<Outcome> _ =
-                    send(pipeline.addLike(entry.mutation, entry.make, entry.deadlineNanos))
-                        .whenComplete((outcome, thrown) -> end(entry, outcome, thrown));
-              } catch (RuntimeException | Error e) { // its caller would wait for ever
-                end(entry, null, e);
-              }
-            },
-            background);
+    CompletableFuture<Outcome> _ =
+        when.thenComposeAsync(
+                _ -> {
+                  if (entry.timeout.hasPassed(clock.runningNanos())) {
+                    throw new FsException(
+                        Errno.ETIMEDOUT,
+                        "not applied: other mounts have not released their leases");
+                  }
+                  return send(pipeline.addLike(entry.mutation, entry.make, entry.timeout));
+                },
+                background)
+            .whenComplete((outcome, thrown) -> end(entry, outcome, thrown));
   }
 
-  private static void end(
-      PendingMutation entry, @Nullable Outcome outcome, @Nullable Throwable thrown) {
-    boolean _ =
-        thrown == null
-            ? entry.outcome.complete(outcome)
-            : entry.outcome.completeExceptionally(Waiting.failure(thrown));
+  private void end(PendingMutation entry, @Nullable Outcome outcome, @Nullable Throwable thrown) {
+    if (thrown != null) {
+      entry.outcome.completeExceptionally(Waiting.failure(thrown));
+    } else if (!entry.outcome.complete(outcome)) {
+      doubts.about(entry.mutation, false); // its caller has stopped waiting
+    }
   }
 
   /** Asks for the first ids ahead of need. */
@@ -530,6 +549,7 @@ public final class MetaSession {
   private void sendOne(MutationPipeline.Sending sending) {
     HostPort to = leaders.known();
     if (to == null) {
+      pipeline.notSent(sending.entry());
       recover(sending.generation());
       return;
     }

@@ -1,6 +1,8 @@
 package io.distfs.client.meta;
 
 import io.distfs.client.call.Background;
+import io.distfs.client.call.Cancellation;
+import io.distfs.client.call.CompoundCall;
 import io.distfs.client.call.MetaCalls;
 import io.distfs.client.call.QueryNegotiation;
 import io.distfs.client.call.ServerCalls;
@@ -39,13 +41,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The client's way to the metadata service: queries, mutations, the session. Thread-safe. Finds the
- * leader and stays with it, retries what is safe to retry, and ends every call by the deadline.
+ * leader and stays with it, retries what is safe to retry, and ends every call by the deadline,
+ * except for a change that may have reached a server: see {@link #decision}.
  */
 public final class MetadataClient implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MetadataClient.class);
@@ -74,12 +78,16 @@ public final class MetadataClient implements AutoCloseable {
   /** Mounting has an end, also without a deadline. */
   private static final Duration HARD_CONNECT_LIMIT = Duration.ofSeconds(30);
 
+  /** How often a call that waits beyond its deadline checks whether it is to go on. */
+  private static final Duration OVERDUE_ROUND = Duration.ofMillis(200);
+
   private static final int TICK_MILLIS = 50;
 
   private final Questions questions;
   private final QueryNegotiation negotiation;
   private final ClientClock clock;
   private final Duration deadline;
+  private final boolean isSoft;
   private final Outage outage;
   private final Uplink uplink;
   private final LeaderFinder leaders;
@@ -96,8 +104,18 @@ public final class MetadataClient implements AutoCloseable {
   private final SliceBlocks slices = new SliceBlocks();
   private final Owner owner;
 
-  /** Who connects, where to, and how long an operation may take. */
-  public record Settings(List<HostPort> servers, Duration deadline, String clientName) {}
+  /**
+   * Who connects, where to, and how long an operation may take.
+   *
+   * @param isSoft whether a change that was sent times out too, though it may still be applied
+   */
+  public record Settings(
+      List<HostPort> servers, Duration deadline, String clientName, boolean isSoft) {
+    /** Not soft. */
+    public Settings(List<HostPort> servers, Duration deadline, String clientName) {
+      this(servers, deadline, clientName, false);
+    }
+  }
 
   /** What the client tells and asks the rest of itself. */
   public interface Owner extends HeldInodes {
@@ -130,6 +148,7 @@ public final class MetadataClient implements AutoCloseable {
       ServerCalls calls, MetaCalls asked, ClientClock clock, Settings settings, Owner owner) {
     this.clock = clock;
     this.deadline = settings.deadline();
+    this.isSoft = settings.isSoft();
     this.uplink = calls.uplink();
     this.outage = new Outage(clock, isHard() ? HARD_OUTAGE : deadline);
     this.leaders = new LeaderFinder(calls, settings.servers(), outage);
@@ -403,13 +422,34 @@ public final class MetadataClient implements AutoCloseable {
 
   /** The answer to a question; in an outage at once an error. Errnos of the server are thrown. */
   public Answer query(Query query) {
-    requireServers();
-    long began = clock.nanos();
-    try {
-      return queryPatiently(query);
-    } catch (FsException e) {
-      noteTimeout(e, began);
-      throw e;
+    return request(() -> queryPatiently(query));
+  }
+
+  /** Fails at once in an outage, unless it is the rest of a {@link CompoundCall}. */
+  private <T> T request(Supplier<T> attempt) {
+    while (true) {
+      long began = clock.nanos();
+      try {
+        requireServers();
+        return attempt.get();
+      } catch (FsException e) {
+        noteTimeout(e, began);
+        if (e.errno() != Errno.ETIMEDOUT || !CompoundCall.hasChanged() || !mayOutlastDeadline()) {
+          throw e;
+        }
+      }
+      Waiting.pause(OVERDUE_ROUND);
+    }
+  }
+
+  private boolean mayOutlastDeadline() {
+    return !isSoft && !closing && !leaders.isReplaced() && !Cancellation.isSuspected();
+  }
+
+  /** Internal: the calling thread has queued or committed a change of names or attributes. */
+  public void noteChange() {
+    if (!isSoft) {
+      CompoundCall.noteChange();
     }
   }
 
@@ -442,7 +482,7 @@ public final class MetadataClient implements AutoCloseable {
     return negotiation.ask(query);
   }
 
-  /** Carries out a mutation and waits for it. Errnos of the outcome are thrown. */
+  /** Carries out a mutation and waits for its {@link #decision}, whose errno is thrown. */
   public Result mutate(Mutation mutation) {
     return mutate(mutation, () -> {});
   }
@@ -457,7 +497,7 @@ public final class MetadataClient implements AutoCloseable {
     return inSession(
         session -> {
           check.run();
-          return session.submit(mutation);
+          return session.submit(mutation, !isSoft);
         },
         mutation.getClass().getSimpleName());
   }
@@ -482,7 +522,7 @@ public final class MetadataClient implements AutoCloseable {
     return inSession(
         session -> {
           check.run();
-          return session.submitMake(make);
+          return session.submitMake(make, !isSoft);
         },
         "MakeNode");
   }
@@ -492,14 +532,9 @@ public final class MetadataClient implements AutoCloseable {
    * where it had locks: others may have them now, and the change may have relied on one.
    */
   private Result inSession(Function<MetaSession, CompletableFuture<Outcome>> submit, String what) {
-    requireServers();
-    long began = clock.nanos();
-    try {
-      return inSession(submit, what, Deadline.in(clock, deadline));
-    } catch (FsException e) {
-      noteTimeout(e, began);
-      throw e;
-    }
+    Result result = request(() -> inSession(submit, what, Deadline.in(clock, deadline)));
+    noteChange();
+    return result;
   }
 
   private Result inSession(
@@ -515,14 +550,46 @@ public final class MetadataClient implements AutoCloseable {
         }
         continue;
       }
-      CallTrace.expect(WaitReason.COMMIT);
-      Outcome outcome = Waiting.on(submitted, end.leftAtMost(deadline).plus(GRACE), what);
+      Outcome outcome = decision(submitted, end.leftAtMost(deadline), what);
       if (!(outcome.result() instanceof Result.SessionGone)
           || !session.isReplaceable()
           || end.passed()) {
         return result(outcome, what);
       }
     }
+  }
+
+  /**
+   * Internal: sends mutations without waiting in between, and returns the {@link #decision} of
+   * each, whatever its errno.
+   */
+  public List<Outcome> mutateAll(List<Mutation> mutations, String what) {
+    MetaSession session = session();
+    List<CompletableFuture<Outcome>> sent =
+        mutations.stream().map(mutation -> session.submit(mutation, !isSoft)).toList();
+    return sent.stream().map(one -> decision(one, deadline, what)).toList();
+  }
+
+  /**
+   * Waits for the outcome of a change, beyond the deadline if it was sent. So ETIMEDOUT means that
+   * it is never applied, unless this client is soft. EIO leaves that open: the session has ended,
+   * or the caller may have been killed.
+   */
+  private Outcome decision(CompletableFuture<Outcome> submitted, Duration left, String what) {
+    CallTrace.expect(WaitReason.COMMIT);
+    if (isSoft) {
+      return Waiting.on(submitted, left.plus(GRACE), what);
+    }
+    Duration round = left.plus(GRACE);
+    while (!Waiting.endsWithin(submitted, round)) {
+      round = OVERDUE_ROUND;
+      if (!mayOutlastDeadline()) {
+        submitted.completeExceptionally(
+            new FsException(
+                Errno.EIO, what + ": stopped waiting for the servers; it may still be applied"));
+      }
+    }
+    return Waiting.on(submitted, Duration.ZERO, what);
   }
 
   /** Waits for a submitted mutation. Errnos of the outcome are thrown. */

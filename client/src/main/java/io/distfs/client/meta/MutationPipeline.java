@@ -99,17 +99,17 @@ final class MutationPipeline {
    * @param end by when it is to have its outcome
    * @throws FsException ETIMEDOUT if there was no room in time; what the session ended with
    */
-  PendingMutation add(Supplier<@Nullable Mutation> supplier, long end) {
+  PendingMutation add(Supplier<@Nullable Mutation> supplier, Timeout end) {
     return add(supplier, end, true);
   }
 
   /** As {@link #add(Supplier, long)}; what changes no file need not wait behind what is dirty. */
-  PendingMutation add(Supplier<@Nullable Mutation> supplier, long end, boolean isInOrder) {
+  PendingMutation add(Supplier<@Nullable Mutation> supplier, Timeout end, boolean isInOrder) {
     return add(supplier, end, isInOrder, _ -> !isInOrder);
   }
 
   /** As {@link #add(Supplier, long)}, at the position that suits a mutation like this one. */
-  PendingMutation addLike(Mutation like, Supplier<@Nullable Mutation> supplier, long end) {
+  PendingMutation addLike(Mutation like, Supplier<@Nullable Mutation> supplier, Timeout end) {
     Footprint footprint = Footprint.of(like);
     if (!footprint.kind().isOrdered()) {
       return add(supplier, end, false);
@@ -152,7 +152,7 @@ final class MutationPipeline {
 
   private PendingMutation add(
       Supplier<@Nullable Mutation> supplier,
-      long end,
+      Timeout end,
       boolean isInOrder,
       Predicate<InodeId> precedesBarrierOf) {
     Supplier<PendingMutation> numbering =
@@ -172,7 +172,7 @@ final class MutationPipeline {
 
   private PendingMutation addInTurn(
       Supplier<@Nullable Mutation> supplier,
-      long end,
+      Timeout end,
       boolean isInOrder,
       Predicate<InodeId> precedesBarrierOf) {
     lock.lock();
@@ -192,7 +192,7 @@ final class MutationPipeline {
           nextSequence++;
           return entry;
         }
-        if (clock.runningNanos() - end >= 0) {
+        if (end.hasPassed(clock.runningNanos())) {
           throw new FsException(
               Errno.ETIMEDOUT,
               isHeld
@@ -308,7 +308,7 @@ final class MutationPipeline {
     Mutation mutation = piece.mutation();
     PendingMutation entry =
         new PendingMutation(
-            nextSequence, () -> mutation, mutation, clock.runningNanos() + NEVER_NANOS);
+            nextSequence, () -> mutation, mutation, Timeout.at(clock.runningNanos() + NEVER_NANOS));
     entry.piece = piece;
     var _ = entry.outcome.whenComplete((outcome, _) -> piece.ended(outcome));
     open.put(nextSequence, entry);
@@ -442,6 +442,16 @@ final class MutationPipeline {
     }
   }
 
+  /** The attempt that {@link #next} has counted did not leave this process. */
+  void notSent(PendingMutation entry) {
+    lock.lock();
+    try {
+      entry.attempts--;
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /**
    * Takes a resolved one out. The caller completes its future, unless this is false: it was
    * resolved before, or given up.
@@ -515,7 +525,9 @@ final class MutationPipeline {
     try {
       for (PendingMutation entry : open.values()) {
         // One that is sent anew is due earlier than those before it.
-        if (now - entry.deadlineNanos >= 0 && !entry.outcome.isDone()) {
+        if (entry.timeout.hasPassed(now)
+            && !entry.outcome.isDone()
+            && !(entry.timeout.onlyIfUnsent() && entry.attempts > 0)) {
           late.add(new Late(entry, entry.attempts > 0));
           if (entry.attempts == 0) {
             entry.mutation = FILLER;

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** A mutation whose outcome is not known yet. Guarded by the lock of its pipeline. */
 final class PendingMutation {
   final long sequence;
-  final long deadlineNanos;
+  final Timeout timeout;
   final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
 
   /** Makes what it was at first, for another number. */
@@ -31,11 +31,11 @@ final class PendingMutation {
   boolean impossible;
 
   PendingMutation(
-      long sequence, Supplier<@Nullable Mutation> make, Mutation mutation, long deadlineNanos) {
+      long sequence, Supplier<@Nullable Mutation> make, Mutation mutation, Timeout timeout) {
     this.sequence = sequence;
     this.make = make;
     this.mutation = mutation;
 
-    this.deadlineNanos = deadlineNanos;
+    this.timeout = timeout;
   }
 }

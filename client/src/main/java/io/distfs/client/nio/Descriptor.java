@@ -1,5 +1,6 @@
 package io.distfs.client.nio;
 
+import io.distfs.client.call.CompoundCall;
 import io.distfs.client.path.Entry;
 import io.distfs.client.vfs.Vfs;
 import io.distfs.rules.inode.Permission;
@@ -99,10 +100,13 @@ final class Descriptor {
     if (found.type() != FileType.REGULAR) {
       throw new FsException(Errno.ENXIO, "a " + found.type() + " can be opened only on a mount");
     }
-    if (how.truncates()) {
-      dropPrivileges(tree, found.inode());
-    }
-    return tree.vfs().open(found.inode(), how.flags(), tree.credentials());
+    return CompoundCall.call(
+        () -> {
+          if (how.truncates()) {
+            dropPrivileges(tree, found.inode());
+          }
+          return tree.vfs().open(found.inode(), how.flags(), tree.credentials());
+        });
   }
 
   private static void dropPrivileges(Tree tree, InodeId inode) {
@@ -220,10 +224,13 @@ final class Descriptor {
   }
 
   void truncate(long size) {
-    dropPrivileges(tree, inode);
-    Attributes _ =
-        vfs.setAttributes(inode, file(), AttributeChange.ofSize(size), tree.credentials());
-    syncIfAsked();
+    CompoundCall.run(
+        () -> {
+          dropPrivileges(tree, inode);
+          Attributes _ =
+              vfs.setAttributes(inode, file(), AttributeChange.ofSize(size), tree.credentials());
+          syncIfAsked();
+        });
   }
 
   private void syncIfAsked() {

@@ -1,5 +1,6 @@
 package io.distfs.client.nio;
 
+import io.distfs.client.call.CompoundCall;
 import io.distfs.client.path.Entry;
 import io.distfs.client.vfs.Vfs;
 import io.distfs.shared.cluster.HostPort;
@@ -209,12 +210,14 @@ public final class DistfsFileSystemProvider extends FileSystemProvider {
 
   @Override
   public void copy(Path source, Path target, CopyOption... options) throws IOException {
-    Transfers.copy(DistfsPath.cast(source), DistfsPath.cast(target), Options.Copy.ofCopy(options));
+    Options.Copy how = Options.Copy.ofCopy(options);
+    CompoundCall.run(() -> Transfers.copy(DistfsPath.cast(source), DistfsPath.cast(target), how));
   }
 
   @Override
   public void move(Path source, Path target, CopyOption... options) throws IOException {
-    Transfers.move(DistfsPath.cast(source), DistfsPath.cast(target), Options.Copy.ofMove(options));
+    Options.Copy how = Options.Copy.ofMove(options);
+    CompoundCall.run(() -> Transfers.move(DistfsPath.cast(source), DistfsPath.cast(target), how));
   }
 
   @Override

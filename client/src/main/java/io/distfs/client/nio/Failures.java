@@ -1,5 +1,6 @@
 package io.distfs.client.nio;
 
+import io.distfs.client.call.CompoundCall;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import java.io.IOException;
@@ -14,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 final class Failures {
   private Failures() {}
 
-  static FileSystemException of(FsException failure, String file, @Nullable String other) {
+  static FileSystemException of(FsException thrown, String file, @Nullable String other) {
+    FsException failure = CompoundCall.reported(thrown);
     String reason = failure.errno().words() + " (" + failure.detail() + ")";
     return causedBy(
         failure,
@@ -27,7 +29,8 @@ final class Failures {
   }
 
   /** For I/O on an open channel, whose path may lead elsewhere by now. */
-  static IOException ofChannel(FsException failure, Path opened) {
+  static IOException ofChannel(FsException thrown, Path opened) {
+    FsException failure = CompoundCall.reported(thrown);
     return new IOException(
         opened + ": " + failure.errno().words() + " (" + failure.detail() + ")", failure);
   }

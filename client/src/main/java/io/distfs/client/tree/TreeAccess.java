@@ -80,11 +80,9 @@ public interface TreeAccess {
       public List<Outcome> send(List<Mutation> mutations) {
         List<Outcome> outcomes = new ArrayList<>();
         for (int from = 0; from < mutations.size(); from += WINDOW) {
-          var sent =
-              mutations.subList(from, Math.min(mutations.size(), from + WINDOW)).stream()
-                  .map(metadata.session()::submit)
-                  .toList();
-          sent.forEach(one -> outcomes.add(metadata.outcome(one, "changing the tree")));
+          List<Mutation> window =
+              mutations.subList(from, Math.min(mutations.size(), from + WINDOW));
+          outcomes.addAll(metadata.mutateAll(window, "changing the tree"));
         }
         return outcomes;
       }

@@ -104,7 +104,8 @@ final class ClientAssembly {
             calls,
             asked == null ? calls : asked,
             clock,
-            new MetadataClient.Settings(outside.seeds(), deadline, settings.name()),
+            new MetadataClient.Settings(
+                outside.seeds(), deadline, settings.name(), settings.soft()),
             late);
     WriteBehind behind = new WriteBehind(metadata, writes, clock, settings.writeBehind(), late);
     if (asked != null) {

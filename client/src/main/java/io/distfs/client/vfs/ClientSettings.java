@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param servers some or all of the cluster's servers; the others are learned from them
  * @param name who this is, for people: host and mount point
- * @param operationDeadline every operation ends by then; longer than any failover
+ * @param operationDeadline an operation ends by then, unless it has sent a change of names or
+ *     attributes; longer than any failover
  * @param cacheTimeout how long attributes and names are believed
  * @param blockCacheBytes hard limit of the block cache, off the heap
  * @param writeBufferBytes hard limit of all write buffers, off the heap
@@ -30,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  *     looks at what they touch
  * @param rescueDirectories where a mount saves acknowledged content that it cannot deliver, tried
  *     in order
+ * @param soft whether a change of names or attributes that was sent fails at the deadline too,
+ *     though it may still be applied
  */
 @Supported
 public record ClientSettings(
@@ -46,7 +49,8 @@ public record ClientSettings(
     String serverUser,
     @Nullable Machine machine,
     boolean writeBehind,
-    List<Path> rescueDirectories) {
+    List<Path> rescueDirectories,
+    boolean soft) {
   /** 30 s. */
   public static final Duration OPERATION_DEADLINE_DEFAULT = Duration.ofSeconds(30);
 
@@ -74,6 +78,40 @@ public record ClientSettings(
   public ClientSettings {
     servers = List.copyOf(servers);
     rescueDirectories = List.copyOf(rescueDirectories);
+  }
+
+  /** Not soft. */
+  public ClientSettings(
+      List<HostPort> servers,
+      String name,
+      Duration operationDeadline,
+      Duration cacheTimeout,
+      long blockCacheBytes,
+      long writeBufferBytes,
+      int readaheadBytesMax,
+      Duration writebackAge,
+      AccessTimePolicy accessTimes,
+      boolean localReads,
+      String serverUser,
+      @Nullable Machine machine,
+      boolean writeBehind,
+      List<Path> rescueDirectories) {
+    this(
+        servers,
+        name,
+        operationDeadline,
+        cacheTimeout,
+        blockCacheBytes,
+        writeBufferBytes,
+        readaheadBytesMax,
+        writebackAge,
+        accessTimes,
+        localReads,
+        serverUser,
+        machine,
+        writeBehind,
+        rescueDirectories,
+        false);
   }
 
   /** Without rescue directories. */
@@ -177,7 +215,8 @@ public record ClientSettings(
         serverUser,
         machine,
         writeBehind,
-        rescueDirectories);
+        rescueDirectories,
+        soft);
   }
 
   /** The same, for servers on other machines too. */
@@ -196,7 +235,8 @@ public record ClientSettings(
         serverUser,
         known,
         writeBehind,
-        rescueDirectories);
+        rescueDirectories,
+        soft);
   }
 
   /** The same, where small changes wait for the servers or do not. */
@@ -215,7 +255,8 @@ public record ClientSettings(
         serverUser,
         machine,
         behind,
-        rescueDirectories);
+        rescueDirectories,
+        soft);
   }
 
   /** The same with other rescue directories. */
@@ -234,6 +275,27 @@ public record ClientSettings(
         serverUser,
         machine,
         writeBehind,
-        directories);
+        directories,
+        soft);
+  }
+
+  /** The same, where changes that were sent time out or do not. */
+  public ClientSettings withSoft(boolean timesOut) {
+    return new ClientSettings(
+        servers,
+        name,
+        operationDeadline,
+        cacheTimeout,
+        blockCacheBytes,
+        writeBufferBytes,
+        readaheadBytesMax,
+        writebackAge,
+        accessTimes,
+        localReads,
+        serverUser,
+        machine,
+        writeBehind,
+        rescueDirectories,
+        timesOut);
   }
 }

@@ -3,6 +3,7 @@ package io.distfs.client.vfs;
 import static io.distfs.rules.inode.CacheView.CAPABILITY;
 
 import io.distfs.client.access.AccessTimes;
+import io.distfs.client.call.CompoundCall;
 import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.clock.Deadline;
@@ -395,7 +396,9 @@ final class DistfsVfs implements Vfs {
 
   @Override
   public OpenFile openNameless(InodeId inode, int openFlags, Credentials credentials) {
-    return limit.open(() -> opener.openNameless(inode, openFlags, metadata.mapped(credentials)));
+    return CompoundCall.call(
+        () ->
+            limit.open(() -> opener.openNameless(inode, openFlags, metadata.mapped(credentials))));
   }
 
   @Override
@@ -460,7 +463,7 @@ final class DistfsVfs implements Vfs {
 
   @Override
   public void allocate(OpenFile file, int mode, long offset, long length) {
-    opened.allocate(file, mode, offset, length);
+    CompoundCall.run(() -> opened.allocate(file, mode, offset, length));
   }
 
   @Override

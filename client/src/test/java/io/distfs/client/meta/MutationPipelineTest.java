@@ -33,7 +33,7 @@ class MutationPipelineTest {
   private final MutationPipeline pipeline = new MutationPipeline(clock, demand);
 
   private PendingMutation add() {
-    return pipeline.add(() -> new Mutation.GrantInodes(1), clock.nanos() + WAIT_NANOS);
+    return pipeline.add(() -> new Mutation.GrantInodes(1), Timeout.at(clock.nanos() + WAIT_NANOS));
   }
 
   /** Servers refuse what is further ahead, and take nothing of the session afterwards. */
@@ -90,7 +90,8 @@ class MutationPipelineTest {
     assertThat(pipeline.next()).isNull();
 
     PendingMutation claim =
-        pipeline.add(() -> new Mutation.Claim(List.of()), clock.nanos() + WAIT_NANOS, false);
+        pipeline.add(
+            () -> new Mutation.Claim(List.of()), Timeout.at(clock.nanos() + WAIT_NANOS), false);
     assertThat(next().entry()).isSameAs(claim);
     assertThat(add().sequence).as("behind the other two").isEqualTo(claim.sequence + 3);
     assertThat(pipeline.resolve(underWay.getFirst())).isTrue();
@@ -155,7 +156,7 @@ class MutationPipelineTest {
   }
 
   private PendingMutation submit(Mutation mutation) {
-    return pipeline.addLike(mutation, () -> mutation, clock.nanos() + WAIT_NANOS);
+    return pipeline.addLike(mutation, () -> mutation, Timeout.at(clock.nanos() + WAIT_NANOS));
   }
 
   private void raise(long inode) {

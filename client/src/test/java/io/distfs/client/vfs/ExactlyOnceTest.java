@@ -93,8 +93,8 @@ class ExactlyOnceTest {
   }
 
   @Test
-  void aMutationNobodyAnswersEndsAtTheDeadlineAndLaterOnesGoOnAfterwards() {
-    try (TestClient client = new TestClient(cluster)) {
+  void aSoftMutationNobodyAnswersEndsAtTheDeadlineAndLaterOnesGoOnAfterwards() {
+    try (TestClient client = TestClient.aloneAndSoft(cluster, TestClient.DEADLINE)) {
       client.vfs.release(client.create("warm"));
       cluster.faults =
           message ->
@@ -115,7 +115,7 @@ class ExactlyOnceTest {
   /** Its caller was told that it failed, and the client has seen since that there is none. */
   @Test
   void aChangeThatHappensAfterItsDeadlineIsSeenByAClientThatIsAlone() {
-    try (TestClient client = TestClient.alone(cluster, Duration.ofSeconds(2))) {
+    try (TestClient client = TestClient.aloneAndSoft(cluster, Duration.ofSeconds(2))) {
       client.vfs.release(client.create("removed"));
       client.vfs.release(client.create("kept"));
       Trouble trouble = new Trouble(cluster);

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distfs.client.call.BeforeWait;
-import io.distfs.client.clock.ClientClock;
 import io.distfs.client.fake.FakeCluster;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -277,10 +276,12 @@ class LockTest {
     assertThat(locks()).isZero();
   }
 
-  /** A client that waits for three seconds only, and whose commands have been held up since. */
+  /**
+   * A soft client that waits for three seconds only, and whose commands have been held up since.
+   */
   private TestClient hasty(Consumer<TestClient> before) {
     Duration deadline = Duration.ofSeconds(3);
-    TestClient hasty = new TestClient(cluster, ClientClock.system(), 8 << 20, deadline);
+    TestClient hasty = TestClient.aloneAndSoft(cluster, deadline);
     before.accept(hasty);
     cluster.elect();
     fails(Errno.ETIMEDOUT, () -> hasty.create("halts what comes after it"));

@@ -48,17 +48,19 @@ final class TestClient implements AutoCloseable {
   }
 
   TestClient(FakeCluster cluster, ClientClock clock, long writeBufferBytes, Duration deadline) {
-    this(cluster, clock, writeBufferBytes, deadline, ClientSettings.CACHE_TIMEOUT_DEFAULT);
+    this(
+        cluster,
+        clock,
+        settings(cluster, writeBufferBytes, deadline, ClientSettings.CACHE_TIMEOUT_DEFAULT));
   }
 
-  private TestClient(
-      FakeCluster cluster,
-      ClientClock clock,
-      long writeBufferBytes,
-      Duration deadline,
-      Duration cacheTimeout) {
-    ClientSettings settings =
-        new ClientSettings(
+  private TestClient(FakeCluster cluster, ClientClock clock, ClientSettings settings) {
+    this.vfs = DistfsClient.connect(settings, cluster, FakeCluster.placement(), clock);
+  }
+
+  private static ClientSettings settings(
+      FakeCluster cluster, long writeBufferBytes, Duration deadline, Duration cacheTimeout) {
+    return new ClientSettings(
             cluster.addresses(),
             "test",
             deadline,
@@ -69,10 +71,8 @@ final class TestClient implements AutoCloseable {
             Duration.ofSeconds(5),
             AccessTimePolicy.DEFAULT,
             false,
-            ClientSettings.SERVER_USER_DEFAULT);
-    this.vfs =
-        DistfsClient.connect(
-            settings.withWriteBehind(true), cluster, FakeCluster.placement(), clock);
+            ClientSettings.SERVER_USER_DEFAULT)
+        .withWriteBehind(true);
   }
 
   TestClient(Vfs vfs) {
@@ -109,7 +109,16 @@ final class TestClient implements AutoCloseable {
 
   /** The same with another deadline for its operations. */
   static TestClient alone(FakeCluster cluster, Duration deadline) {
-    return new TestClient(cluster, ClientClock.system(), 8 << 20, deadline, Duration.ofHours(1));
+    return new TestClient(
+        cluster, ClientClock.system(), settings(cluster, 8 << 20, deadline, Duration.ofHours(1)));
+  }
+
+  /** The same, at whose deadline changes that were sent time out too. */
+  static TestClient aloneAndSoft(FakeCluster cluster, Duration deadline) {
+    return new TestClient(
+        cluster,
+        ClientClock.system(),
+        settings(cluster, 8 << 20, deadline, Duration.ofHours(1)).withSoft(true));
   }
 
   Vfs.OpenFile create(String name) {

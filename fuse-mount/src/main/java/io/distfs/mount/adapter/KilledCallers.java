@@ -89,6 +89,9 @@ public final class KilledCallers implements AutoCloseable {
     private volatile long unique;
     private volatile long abandoned;
 
+    /** The last request whose caller got a signal and cannot be inspected. */
+    private volatile long signalled;
+
     /** Whether the caller of the current request has been freed without its result. */
     boolean isAbandoned() {
       return unique != 0 && abandoned == unique;
@@ -97,6 +100,7 @@ public final class KilledCallers implements AutoCloseable {
     /** The calling thread serves the request, and cancels it if the caller is freed. */
     public void bindToThread() {
       Cancellation.when(this::isAbandoned);
+      Cancellation.suspectWhen(() -> unique != 0 && signalled == unique);
     }
 
     /** The worker begins with a request. */
@@ -167,6 +171,9 @@ public final class KilledCallers implements AutoCloseable {
       if (slot.unique == unique) {
         int pid = slot.pid;
         Asks asks = slot.asks;
+        if (pid == 0) {
+          slot.signalled = unique;
+        }
         if (slot.unique != unique
             || !(pid == 0 ? asks == Asks.FOR_A_PAGE : isKilled(pid))
             || (asks == Asks.TO_CLOSE && mayStillClose(pid))) {

@@ -13,7 +13,7 @@ public final class OpenFlags {
   static final int O_SYNC_ONLY = 04000000;
 
   static final int O_CREAT = 0100;
-  static final int O_TRUNC = 01000;
+  public static final int O_TRUNC = 01000;
   static final int O_DIRECT = RawFile.O_DIRECT;
 
   private static final int O_ACCMODE = 3;

@@ -127,9 +127,15 @@ public final class RunningMount {
    * @return what could not be saved, a line each
    */
   public List<String> awaitEnd() throws InterruptedException {
+    Duration disconnected = Duration.ZERO;
     while (!parts.fuse().awaitEnd(IN_USE_MAX)) {
-      if (isDisconnected() && parts.monitoring().isCleanAndOffline()) {
-        return end(false); // requests without a caller would wait out their deadline
+      if (isDisconnected()) {
+        disconnected = disconnected.plus(IN_USE_MAX);
+        // Requests without a caller would wait out their deadline, or the outage if they were sent.
+        if (parts.monitoring().isCleanAndOffline()
+            || disconnected.compareTo(parts.flushTimeout()) > 0) {
+          return end(false);
+        }
       }
     }
     return end(true);

@@ -3,6 +3,7 @@ package io.distfs.mount.direct;
 import static io.distfs.mount.direct.KernelStructs.INTERRUPT_IN;
 import static io.distfs.mount.direct.KernelStructs.at;
 
+import io.distfs.client.call.CompoundCall;
 import io.distfs.client.journal.StateRecord;
 import io.distfs.client.vfs.ResumableClient;
 import io.distfs.client.vfs.Vfs;
@@ -100,19 +101,23 @@ final class Dispatcher implements Workers.Dispatch {
         refuse(exchange);
         return;
       }
-      if (ResentRequests.isResent(exchange.unique())) {
-        admitResent(exchange);
-      }
-      if (mapping.isMapping()) {
-        exchange.mapCallers(mapping);
-        mapped.check(exchange);
-      }
-      dispatch(exchange);
+      CompoundCall.run(() -> serve(exchange));
     } catch (FsException e) {
       LOG.debug("request {}: {}", exchange.opcode(), e.getMessage());
       exchange.errorUnlessAnswered(
           e.errno() == Errno.ESTALE && handles.isLost(exchange.node()) ? Errno.EIO : e.errno());
     }
+  }
+
+  private void serve(Exchange exchange) {
+    if (ResentRequests.isResent(exchange.unique())) {
+      admitResent(exchange);
+    }
+    if (mapping.isMapping()) {
+      exchange.mapCallers(mapping);
+      mapped.check(exchange);
+    }
+    dispatch(exchange);
   }
 
   /** Continues with a predecessor's handles. */
@@ -130,6 +135,9 @@ final class Dispatcher implements Workers.Dispatch {
     }
     if (!ResentRequests.isRepeatable(exchange)) {
       throw new FsException(Errno.EIO, "outcome unknown: the daemon died during this request");
+    }
+    if (ResentRequests.changesAttributes(exchange)) {
+      CompoundCall.noteChange(); // the dead daemon may have sent it
     }
   }
 

@@ -20,6 +20,7 @@ final class ResentRequests {
   private static final long RESENT = Long.MIN_VALUE;
 
   private static final long WRITE_OPEN_FLAGS = at(KernelStructs.WRITE_IN, "flags");
+  private static final long OPEN_FLAGS = at(KernelStructs.OPEN_IN, "flags");
   private static final long RELEASE_HANDLE = at(KernelStructs.RELEASE_IN, "fh");
 
   private ResentRequests() {}
@@ -64,6 +65,13 @@ final class ResentRequests {
           (request.intAt(WRITE_OPEN_FLAGS) & (OpenFlags.O_APPEND | OpenFlags.O_DSYNC)) == 0;
       default -> false;
     };
+  }
+
+  /** Whether a repeatable request changes attributes. */
+  static boolean changesAttributes(Exchange request) {
+    return request.opcode() == Opcodes.SETATTR
+        || (request.opcode() == Opcodes.OPEN
+            && (request.intAt(OPEN_FLAGS) & OpenFlags.O_TRUNC) != 0);
   }
 
   /** Has the kernel deliver them again. */

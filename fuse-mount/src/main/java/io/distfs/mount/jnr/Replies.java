@@ -1,6 +1,7 @@
 package io.distfs.mount.jnr;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.distfs.client.call.CompoundCall;
 import io.distfs.client.trace.CallTrace;
 import io.distfs.mount.adapter.Beliefs;
 import io.distfs.shared.error.Errno;
@@ -41,7 +42,7 @@ final class Replies {
   /** Carries out a request; an exception becomes the answer. */
   void answering(long request, String operation, Work work) {
     try {
-      work.run();
+      CompoundCall.run(work::run);
     } catch (FsException e) {
       LOG.debug("{}: {}", operation, e.getMessage());
       error(request, e.errno());

@@ -21,9 +21,14 @@ import java.util.regex.Pattern;
  * @param settings configuration keys given as {@code key=value}
  * @param directIo whether every file is opened past the page cache
  * @param nonEmpty whether the mount may hide what is in its folder
+ * @param soft whether changes that were sent time out too
  */
 public record MountOptions(
-    List<String> forFuse, Map<String, String> settings, boolean directIo, boolean nonEmpty) {
+    List<String> forFuse,
+    Map<String, String> settings,
+    boolean directIo,
+    boolean nonEmpty,
+    boolean soft) {
   /** The key of mount.yaml that says when reading moves a time of access. */
   public static final String ACCESS_TIME_KEY = "access-time";
 
@@ -132,7 +137,7 @@ public record MountOptions(
     List<String> options = new ArrayList<>(forFuse);
     options.removeAll(List.of("rw", "ro"));
     options.add("ro");
-    return new MountOptions(options, settings, directIo, nonEmpty);
+    return new MountOptions(options, settings, directIo, nonEmpty, soft);
   }
 
   /** {@link #forFuse} with the configured values of {@link #PRIVILEGES}. */
@@ -173,6 +178,7 @@ public record MountOptions(
           || option.equals("no_" + DEFAULT_PERMISSIONS)) {
         switches.add(option);
       } else if (option.equals("soft")) {
+        switches.add(option);
         settings.put("hard", "false");
       } else if (keys.contains(name) && option.contains("=")) {
         settings.put(name, option.substring(name.length() + 1));
@@ -225,7 +231,8 @@ public record MountOptions(
       if (nonEmpty) {
         fuse.add("nonempty");
       }
-      return new MountOptions(fuse, settings, switches.contains("direct_io"), nonEmpty);
+      return new MountOptions(
+          fuse, settings, switches.contains("direct_io"), nonEmpty, switches.contains("soft"));
     }
 
     private static boolean isForOthers(String option, String name) {

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** While no server answers, every call ends in bounded time; when one returns, work goes on. */
+/**
+ * While no server answers, calls that were not sent end in bounded time; when one returns, work
+ * goes on.
+ */
 @Tag("idle")
 final class OutageIT {
   // The operation deadline of these mounts is 10 s; what is above is slack for a busy machine.
@@ -82,6 +85,42 @@ final class OutageIT {
       cluster.startAll();
       assertThat(shell.inputReader().readLine()).isEqualTo("kept text, dropped .");
       assertThat(shell.waitFor()).isZero();
+    }
+  }
+
+  @Test
+  void aSentChangeOutlastsTheDeadlineUnlessTheMountIsSoftAndItsCallerCanBeKilled()
+      throws Exception {
+    String script =
+        """
+        cd "$0"; server=$1; trap 'kill -CONT $server' EXIT
+        mkdir default/{a,b,c}; touch default/{a,b,c}/f; sync default
+        ls -l soft/{a,b,c}/f default/{a,b,c}/f >/dev/null # which ends the write leases
+        stat soft/c/f default/{a,b}/f >/dev/null
+        kill -STOP $server
+        unlink default/a/f & waiting=$!
+        unlink default/b/f & killed=$!
+        unlink soft/c/f 2>said && exit 1
+        grep 'timed out' said
+        sleep 2
+        kill -KILL $killed; wait $killed || test $? = 137
+        kill -0 $waiting
+        kill -CONT $server
+        wait $waiting
+        test ! -e default/a/f
+        """;
+    try (TestCluster cluster = TestCluster.start(folder, 1);
+        TestMount usual =
+            TestMount.of(cluster, folder.resolve("1"), "-o", "operation-deadline=10s");
+        TestMount soft =
+            TestMount.of(cluster, folder.resolve("2"), "-o", "soft,operation-deadline=10s")) {
+      Files.createSymbolicLink(folder.resolve("default"), usual.point());
+      Files.createSymbolicLink(folder.resolve("soft"), soft.point());
+      String server = Long.toString(cluster.servers().getFirst().pid());
+      Shell.Output output =
+          Shell.run(
+              Duration.ofMinutes(2), List.of("bash", "-exc", script, folder.toString(), server));
+      assertThat(output.status()).as(output.text()).isZero();
     }
   }
 

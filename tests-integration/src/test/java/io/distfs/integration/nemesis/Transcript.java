@@ -49,8 +49,11 @@ final class Transcript {
         calls.add(new Call(client, operation, e.errno().name(), begun, now()));
         return;
       }
-      // A read that failed says nothing.
-      if (!(operation instanceof Operation.Read)) {
+      // A read that failed says nothing, and a change of names that timed out is never applied.
+      boolean changesOnlyNames =
+          operation instanceof Operation.Move || operation instanceof Operation.Remove;
+      if (!(operation instanceof Operation.Read)
+          && !(changesOnlyNames && e.errno() == Errno.ETIMEDOUT)) {
         calls.add(new Call(client, operation, null, begun, now()));
       }
       failed(client, operation, e);

@@ -27,6 +27,10 @@ final class Coverage {
     Stream.of(MutationKind.values()).forEach(kind -> counts.put("command " + kind, 0L));
   }
 
+  void add(String event) {
+    counts.merge(event, 1L, Long::sum);
+  }
+
   void add(Action action) {
     counts.merge("action " + action, 1L, Long::sum);
   }

@@ -30,7 +30,8 @@ record InjectedBug(String name, List<SourceEdit> edits, Supplier<ServerParts> pa
             ofOrphans().stream(),
             released().stream(),
             ofPauses().stream(),
-            ScopeBug.all().stream())
+            ScopeBug.all().stream(),
+            ofTimeouts().stream())
         .flatMap(Function.identity())
         .toList();
   }
@@ -50,6 +51,8 @@ record InjectedBug(String name, List<SourceEdit> edits, Supplier<ServerParts> pa
       first = PauseMaker.SEED_FIRST;
     } else if (isAmong(ScopeBug.all())) {
       first = TenantMaker.SEED_FIRST;
+    } else if (isAmong(ofTimeouts())) {
+      first = OutageMaker.SEED_FIRST;
     }
     return first + ".." + (first + 499);
   }
@@ -121,6 +124,18 @@ record InjectedBug(String name, List<SourceEdit> edits, Supplier<ServerParts> pa
         inSource(
             "A_READER_KEEPS_ITS_LEASE_AT_A_RETURN",
             List.of(new SourceEdit("server", table, "staleReaders.leased(writer, inode)", "{}"))));
+  }
+
+  private static List<InjectedBug> ofTimeouts() {
+    String pipeline = "client/meta/MutationPipeline";
+    return List.of(
+        inSource(
+            "A_SENT_CHANGE_TIMES_OUT",
+            List.of(new SourceEdit("client", pipeline, "entry.timeout.onlyIfUnsent()", "false"))),
+        inSource(
+            "AN_UNSENT_CHANGE_IS_SENT_AFTER_ITS_TIMEOUT",
+            List.of(
+                new SourceEdit("client", pipeline, "if (entry.attempts == 0) {", "if (false) {"))));
   }
 
   private static List<InjectedBug> ofOrphans() {

@@ -25,7 +25,7 @@ final class InjectedBugsIT {
   private static final Duration SEARCH_MAX = Duration.ofMinutes(14);
   private static final Pattern FAILURE =
       Pattern.compile(
-          "(\\d+) at commit .+ breaks ((?:durability|coherence|confinement|errors|accounting|liveness): .*)");
+          "(\\d+) at commit .+ breaks ((?:durability|coherence|confinement|errors|timeouts|accounting|liveness): .*)");
 
   /** A test for each, which fits into a slice. */
   private static final int SHARES = 9;

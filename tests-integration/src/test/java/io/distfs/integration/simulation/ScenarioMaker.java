@@ -61,6 +61,9 @@ final class ScenarioMaker {
     RandomGenerator topology = Simulator.stream(seed, "topology");
     Map<Knob, Integer> knobs = new EnumMap<>(Knob.class);
     Stream.of(Knob.values()).forEach(knob -> knobs.put(knob, knob.draw(topology)));
+    if (OutageMaker.takes(seed)) {
+      return OutageMaker.of(seed, knobs);
+    }
     if (TenantMaker.takes(seed)) {
       return TenantMaker.of(seed, knobs);
     }

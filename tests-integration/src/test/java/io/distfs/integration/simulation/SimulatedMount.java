@@ -157,7 +157,9 @@ final class SimulatedMount {
   /** With a new transport, since a client that fails to connect closes its own. */
   private Daemon start() {
     var rpc = new SimulatedRpc(cluster.network, host, Identity.client());
-    return new Daemon(connect(cluster, rpc, writesBehind), rpc);
+    return new Daemon(
+        TimedOutChanges.watch(cluster, process.toString(), connect(cluster, rpc, writesBehind)),
+        rpc);
   }
 
   /** A client in the caller's process. Its buffers are small, so that they fill. */

@@ -46,6 +46,7 @@ final class SimulationIT {
     List<String> seeds =
         List.of(
             "1..50",
+            "501..510",
             "10001..10025",
             "12001..12025",
             "13001..13050",
@@ -57,7 +58,7 @@ final class SimulationIT {
     assertPass(
         SHORT_MAX,
         Stream.concat(seeds.stream(), scenarios.stream()).toList(),
-        185 + scenarios.size());
+        195 + scenarios.size());
   }
 
   /** {@code ./run-tests --extended} takes the first of the fresh seeds from the commit's hash. */

@@ -19,6 +19,7 @@ final class Violation extends Error {
     COHERENCE,
     CONFINEMENT,
     ERRORS,
+    TIMEOUTS,
     ACCOUNTING,
     LIVENESS,
     /** Something that the seed does not decide has reached a simulated thread. */
