@@ -94,18 +94,12 @@ record BackupWork(BackupAgent.Host host, StorageClass.InStore id) {
     }
   }
 
-  private InodeId snapshot(ToolClient client, InodeId directory) {
+  /** Temporary, so it conflicts with no stale mount. */
+  private BackupCreation.Snapshot snapshot(ToolClient client, InodeId directory) {
     List<AwaitedMount> unflushed = cluster().await(cluster().commands().flushMounts());
-    unflushed.forEach(
-        mount ->
-            LOG.info(
-                "a scheduled backup may lack the latest changes of unresponsive session {}",
-                mount.session()));
-    return SnapshotIds.of(
-        ((Result.Granted)
-                client.metadata().mutate(new Mutation.TakeSnapshot(directory, null, unflushed)))
-            .first(),
-        directory);
+    var taken =
+        (Result.Granted) client.metadata().mutate(new Mutation.TakeSnapshot(directory, null));
+    return new BackupCreation.Snapshot(SnapshotIds.of(taken.first(), directory), unflushed);
   }
 
   /** Checks the backups, and notes the findings. */

@@ -1,5 +1,7 @@
 package io.distfs.cli.command;
 
+import io.distfs.cli.view.BackupView;
+import io.distfs.cli.view.SnapshotView;
 import io.distfs.cli.view.Units;
 import io.distfs.client.admin.AdminClient;
 import io.distfs.client.admin.AdminSession;
@@ -163,12 +165,19 @@ final class BackupCommand {
         return new BackupCreation.Request(
             directory,
             ByteString.EMPTY,
-            () -> new TreeProgress(options).snapshot(snapshots, directory, null),
+            () ->
+                source(
+                    snapshots.take(
+                        directory, null, percent -> options.tell(SnapshotView.indexing(percent)))),
             chosen);
       }
-      InodeId root = snapshots.root(directory, snapshot);
+      BackupCreation.Snapshot named = source(snapshots.find(directory, snapshot));
       return new BackupCreation.Request(
-          directory, ByteString.wrap(snapshot.bytes()), () -> root, chosen);
+          directory, ByteString.wrap(snapshot.bytes()), () -> named, chosen);
+    }
+
+    private static BackupCreation.Snapshot source(SnapshotClient.Taken taken) {
+      return new BackupCreation.Snapshot(taken.root(), taken.unflushed());
     }
 
     private static Map<String, @Nullable Object> json(
@@ -181,6 +190,7 @@ final class BackupCommand {
       json.put("bytesUploaded", created.bytesUploaded());
       json.put("complete", created.head().isComplete());
       json.put("lostFiles", progress.listed());
+      json.putAll(BackupView.unflushedJson(created.unflushed()));
       return json;
     }
   }

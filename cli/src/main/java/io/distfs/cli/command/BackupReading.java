@@ -131,8 +131,8 @@ final class BackupReading {
       }
       BackupView view =
           bucket instanceof BackupStore store
-              ? BackupView.of(listing.heads(), store.state().finalIn(store.id()), store.notes())
-              : BackupView.of(listing.heads(), List.of(), List.of());
+              ? BackupView.of(listing, store.state().finalIn(store.id()), store.notes())
+              : BackupView.of(listing, List.of(), List.of());
       options.print(view::json, view::text);
       return ExitCodes.OK;
     }

@@ -1,8 +1,11 @@
 package io.distfs.cli.view;
 
+import io.distfs.client.backup.BackupCatalog;
+import io.distfs.client.backup.BackupCreation;
 import io.distfs.client.backup.Head;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.inspect.Printable;
+import io.distfs.shared.message.AwaitedMount;
 import io.distfs.shared.store.BackupId;
 import io.distfs.shared.store.BackupNote;
 import io.distfs.shared.store.BackupRecord;
@@ -15,20 +18,23 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The output of {@code distfs backup list}. */
-public record BackupView(List<Head> backups, Map<BackupId, BackupNote> notes) {
+public record BackupView(
+    List<Head> backups,
+    Map<BackupId, BackupNote> notes,
+    Map<BackupId, List<AwaitedMount>> unflushed) {
   /** Also shows the recorded backups whose heads are gone, as damaged. */
   public static BackupView of(
-      List<Head> listed, List<BackupRecord> recorded, List<BackupNote> notes) {
+      BackupCatalog.Listing listed, List<BackupRecord> recorded, List<BackupNote> notes) {
     Map<BackupId, Head> heads = new TreeMap<>();
     Map<BackupId, BackupNote> noted = new HashMap<>();
-    listed.forEach(head -> heads.put(head.id(), head));
+    listed.heads().forEach(head -> heads.put(head.id(), head));
     notes.forEach(note -> noted.put(note.id(), note));
     recorded.stream()
         .map(BackupRecord::id)
         .filter(id -> noted.getOrDefault(id, BackupNote.empty(id)).has(BackupNote.Fact.DAMAGED))
         .forEach(
             id -> heads.putIfAbsent(id, new Head(id, ByteString.EMPTY, ByteString.EMPTY, 0, 0, 0)));
-    return new BackupView(List.copyOf(heads.values()), noted);
+    return new BackupView(List.copyOf(heads.values()), noted, listed.unflushed());
   }
 
   /** A table. */
@@ -48,7 +54,23 @@ public record BackupView(List<Head> backups, Map<BackupId, BackupNote> notes) {
               : Units.time(note.checkedSeconds(), ZoneId.systemDefault()),
           state(head));
     }
-    return backups.isEmpty() ? "No backups.\n" : table.render();
+    StringBuilder text = new StringBuilder(backups.isEmpty() ? "No backups.\n" : table.render());
+    for (Head head : backups) {
+      unflushed(head)
+          .forEach(mount -> text.append(BackupCreation.mayLack(head.id(), mount)).append('\n'));
+    }
+    return text.toString();
+  }
+
+  private List<AwaitedMount> unflushed(Head head) {
+    return unflushed.getOrDefault(head.id(), List.of());
+  }
+
+  /** The field for the mounts whose latest changes a backup may lack; none without such mounts. */
+  public static Map<String, Object> unflushedJson(List<AwaitedMount> mounts) {
+    return mounts.isEmpty()
+        ? Map.of()
+        : Map.of("unflushed", mounts.stream().map(AwaitedView::json).toList());
   }
 
   /** For {@code --json}. */
@@ -69,6 +91,7 @@ public record BackupView(List<Head> backups, Map<BackupId, BackupNote> notes) {
     json.put("state", state(head));
     json.put("scheduled", note.has(BackupNote.Fact.SCHEDULED));
     json.put("checked", note.checkedSeconds() == 0 ? null : Long.valueOf(note.checkedSeconds()));
+    json.putAll(unflushedJson(unflushed(head)));
     return json;
   }
 

@@ -139,14 +139,23 @@ public final class SnapshotClient {
 
   /** The root of a named snapshot; ENOENT. */
   public InodeId root(InodeId directory, FileName name) {
+    return named(directory, name).root();
+  }
+
+  /** An existing snapshot, as {@link #take} returned it. ENOENT. */
+  public Taken find(InodeId directory, FileName name) {
+    SnapshotInfo snapshot = named(directory, name);
+    return new Taken(snapshot.root(), unflushed().getOrDefault(snapshot.number(), List.of()));
+  }
+
+  private SnapshotInfo named(InodeId directory, FileName name) {
     return list(directory, false).stream()
         .filter(one -> one.name().equals(name))
         .findAny()
         .orElseThrow(
             () ->
                 new FsException(
-                    Errno.ENOENT, "no snapshot named " + name + "; see 'distfs snapshot list'"))
-        .root();
+                    Errno.ENOENT, "no snapshot named " + name + "; see 'distfs snapshot list'"));
   }
 
   /** The path of a directory, from the root of the filesystem. */

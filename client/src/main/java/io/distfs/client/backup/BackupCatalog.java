@@ -3,6 +3,7 @@ package io.distfs.client.backup;
 import io.distfs.client.backup.ObjectName.Kind;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.message.AwaitedMount;
 import io.distfs.shared.store.BackupId;
 import io.distfs.shared.store.ObjectRequest;
 import java.util.ArrayList;
@@ -16,8 +17,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** Finds the backups of all clusters in a store, from its objects alone. */
 public record BackupCatalog(BackupBucket store) {
-  /** The backups that the key opens, oldest first, and the number of others. */
-  public record Listing(List<Head> heads, int unopened) {}
+  /**
+   * The backups that the key opens, oldest first, and the number of others.
+   *
+   * @param unflushed the mounts whose latest changes a backup may lack, if there are any
+   */
+  public record Listing(
+      List<Head> heads, int unopened, Map<BackupId, List<AwaitedMount>> unflushed) {}
 
   /** A backup with its last head, or with a stand-in for a damaged one. */
   record Found(Repository repository, Head head, boolean isHeadDamaged) {}
@@ -25,6 +31,7 @@ public record BackupCatalog(BackupBucket store) {
   /** A backup counts as finished only with all its tree objects, which a deletion removes first. */
   public Listing list() {
     List<Optional<Head>> heads = new ArrayList<>();
+    Map<BackupId, List<AwaitedMount>> unflushed = new HashMap<>();
     try (Pipeline requests = new Pipeline()) {
       for (Repository repository : Repository.allIn(store)) {
         Set<BackupId> ids = repository.heads().keySet();
@@ -34,12 +41,21 @@ public record BackupCatalog(BackupBucket store) {
             id ->
                 requests.submit(
                     0, () -> describe(repository, id, trees.getOrDefault(id, 0)), heads::add));
+        repository.list(
+            Kind.MANIFESTS,
+            (name, _) -> {
+              BackupId id = name.backup();
+              if (name.equals(ObjectName.unflushedMounts(id))) {
+                requests.submit(
+                    0, () -> repository.unflushed(id), mounts -> unflushed.put(id, mounts));
+              }
+            });
       }
       requests.drain();
     }
     List<Head> opened =
         heads.stream().flatMap(Optional::stream).sorted(Comparator.comparing(Head::id)).toList();
-    return new Listing(opened, heads.size() - opened.size());
+    return new Listing(opened, heads.size() - opened.size(), unflushed);
   }
 
   private static Optional<Head> describe(Repository repository, BackupId id, int trees) {

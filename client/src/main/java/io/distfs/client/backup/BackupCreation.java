@@ -8,6 +8,8 @@ import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.id.SnapshotIds;
+import io.distfs.shared.inspect.Printable;
+import io.distfs.shared.message.AwaitedMount;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.message.StoreChange;
 import io.distfs.shared.runtime.Scheduler;
@@ -49,16 +51,20 @@ public final class BackupCreation {
    * What to back up.
    *
    * @param snapshotName empty for a temporary snapshot
-   * @param snapshotRoot called once the lock is held, which may be hours later
+   * @param snapshot called once the lock is held, which may be hours later
    */
   public record Request(
       InodeId directory,
       ByteString snapshotName,
-      Supplier<InodeId> snapshotRoot,
+      Supplier<Snapshot> snapshot,
       Set<Option> options) {}
 
-  /** A finished backup, and the finished one that it built on. */
-  public record Created(Head head, @Nullable BackupId parent, long bytesUploaded) {}
+  /** The root of a snapshot, and the mounts whose latest changes it may lack. */
+  public record Snapshot(InodeId root, List<AwaitedMount> unflushed) {}
+
+  /** A finished backup, the finished one that it built on, and its snapshot's unflushed mounts. */
+  public record Created(
+      Head head, @Nullable BackupId parent, long bytesUploaded, List<AwaitedMount> unflushed) {}
 
   /** The lock lasts until the client is closed. */
   public BackupCreation(BackupStore store, ToolClient client, BackupListener listener) {
@@ -84,7 +90,7 @@ public final class BackupCreation {
                 .toList());
     List<BackupRecord> parents =
         request.options().contains(Option.FULL) ? List.of() : parents(earlier);
-    InodeId root = request.snapshotRoot().get();
+    Snapshot snapshot = request.snapshot().get();
     var first =
         new Head(
             newId(earlier),
@@ -96,7 +102,7 @@ public final class BackupCreation {
     repository.write(Kind.HEADS, ObjectName.firstHead(first.id()), BackupFormat.encodeHead(first));
     Created created;
     try {
-      created = upload(repository, root, first, parents, request.options());
+      created = upload(repository, snapshot, first, parents, request.options());
     } catch (FsException e) {
       throw new FsException(
           e.errno(),
@@ -110,6 +116,12 @@ public final class BackupCreation {
     }
     earlier.stream().filter(each -> !each.isFinal()).forEach(each -> retire(repository, each.id()));
     return created;
+  }
+
+  /** The warning about a mount that did not flush before a backup's snapshot. */
+  public static String mayLack(BackupId id, AwaitedMount mount) {
+    return "backup %s may lack the latest changes of mount %s (session %s)"
+        .formatted(id, Printable.of(mount.name()), mount.session());
   }
 
   /** Retires the attempts that came least far, and returns the other records. */
@@ -152,12 +164,20 @@ public final class BackupCreation {
 
   private Created upload(
       Repository repository,
-      InodeId root,
+      Snapshot snapshot,
       Head first,
       List<BackupRecord> parents,
       Set<Option> options) {
     BackupId id = first.id();
+    InodeId root = snapshot.root();
     record(id, root, 0, false);
+    if (!snapshot.unflushed().isEmpty()) {
+      repository.write(
+          Kind.MANIFESTS,
+          ObjectName.unflushedMounts(id),
+          BackupFormat.encodeUnflushed(snapshot.unflushed()));
+      snapshot.unflushed().forEach(mount -> listener.notice(mayLack(id, mount)));
+    }
     if (options.contains(Option.SCHEDULED)) {
       store.note(BackupNote.Event.SCHEDULED, List.of(id));
     }
@@ -177,7 +197,8 @@ public final class BackupCreation {
       return new Created(
           head,
           !parents.isEmpty() && parents.getFirst().isFinal() ? parents.getFirst().id() : null,
-          writer.uploadedBytes());
+          writer.uploadedBytes(),
+          snapshot.unflushed());
     }
   }
 

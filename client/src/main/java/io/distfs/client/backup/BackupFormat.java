@@ -3,9 +3,11 @@ package io.distfs.client.backup;
 import io.distfs.shared.compress.Zstd;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.message.AwaitedMount;
 import io.distfs.shared.store.BackupId;
 import io.distfs.shared.store.ObjectRequest;
 import io.distfs.shared.wire.Decoding;
+import io.distfs.shared.wire.LeaseCodec;
 import io.distfs.shared.wire.WireReader;
 import io.distfs.shared.wire.WireWriter;
 import java.nio.ByteBuffer;
@@ -46,6 +48,17 @@ final class BackupFormat {
                 in.u31("trees", Integer.MAX_VALUE),
                 in.u63("files"),
                 in.u63("bytes")));
+  }
+
+  static ByteBuffer encodeUnflushed(List<AwaitedMount> mounts) {
+    WireWriter out = new WireWriter();
+    out.u8(VERSION);
+    out.raw(LeaseCodec.encodeUnflushed(mounts));
+    return out.toBuffer();
+  }
+
+  static List<AwaitedMount> decodeUnflushed(ByteBuffer bytes) {
+    return LeaseCodec.decodeUnflushed(afterVersion(bytes));
   }
 
   static ByteBuffer encodeTree(List<Item> items) {

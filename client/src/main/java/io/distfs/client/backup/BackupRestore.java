@@ -103,6 +103,10 @@ public record BackupRestore(
       this.request = request;
       backup = new BackupCatalog(request.bucket).find(request.id);
       part = request.path.isRoot() ? null : new Subtree(backup, request.path, request.listener);
+      backup
+          .repository()
+          .unflushed(request.id)
+          .forEach(mount -> request.listener.notice(BackupCreation.mayLack(request.id, mount)));
     }
 
     String identity() {

@@ -48,6 +48,14 @@ record ObjectName(BackupId backup, int number) {
     return new ObjectName(backup, 2);
   }
 
+  /**
+   * Among the manifests, beyond all their numbers: the mounts whose changes a backup may lack.
+   * Version 0.4.0 never reads it there, and deletes it with the backup.
+   */
+  static ObjectName unflushedMounts(BackupId backup) {
+    return new ObjectName(backup, 999_999_999);
+  }
+
   /** The heads of which a finished backup has one. */
   static List<ObjectName> lastHeads(BackupId backup) {
     return List.of(completeHead(backup), partialHead(backup));

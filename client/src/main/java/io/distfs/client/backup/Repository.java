@@ -2,6 +2,7 @@ package io.distfs.client.backup;
 
 import io.distfs.client.backup.ObjectName.Kind;
 import io.distfs.shared.id.ClusterId;
+import io.distfs.shared.message.AwaitedMount;
 import io.distfs.shared.store.BackupId;
 import io.distfs.shared.store.ObjectLayout;
 import io.distfs.shared.store.ObjectRequest;
@@ -79,6 +80,13 @@ record Repository(BackupBucket store, ClusterId cluster) {
   /** The complete or partial one, as {@link #head}. */
   Optional<Head> lastHead(BackupId backup) {
     return head(ObjectName.completeHead(backup)).or(() -> head(ObjectName.partialHead(backup)));
+  }
+
+  /** The mounts whose latest changes a backup may lack. */
+  List<AwaitedMount> unflushed(BackupId backup) {
+    return read(Kind.MANIFESTS, ObjectName.unflushedMounts(backup))
+        .map(BackupFormat::decodeUnflushed)
+        .orElse(List.of());
   }
 
   /** Visits the first tree objects of a backup in order, as {@link #tree} returns them. */

@@ -19,6 +19,7 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.id.SnapshotIds;
 import io.distfs.shared.message.Answer;
+import io.distfs.shared.message.AwaitedMount;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.message.Result;
@@ -45,6 +46,10 @@ final class BackupFixture implements BackupListener, AutoCloseable {
   final InodeId top = files.makeDirectory(InodeId.ROOT, FileName.of("top"));
   final List<String> lost = new ArrayList<>();
   final List<String> notices = new ArrayList<>();
+
+  /** What the next snapshots may lack. */
+  List<AwaitedMount> unflushed = List.of();
+
   private final Random random = new Random(1);
   private int names;
 
@@ -76,7 +81,7 @@ final class BackupFixture implements BackupListener, AutoCloseable {
               new BackupCreation.Request(
                   top,
                   ByteString.wrap(name.bytes()),
-                  () -> SnapshotIds.of(taken.first(), top),
+                  () -> new BackupCreation.Snapshot(SnapshotIds.of(taken.first(), top), unflushed),
                   Set.of(options)));
     }
   }

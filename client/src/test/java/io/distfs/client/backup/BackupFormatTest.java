@@ -7,6 +7,8 @@ import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.fs.Versions;
+import io.distfs.shared.id.SessionId;
+import io.distfs.shared.message.AwaitedMount;
 import io.distfs.shared.setting.Setting;
 import io.distfs.shared.store.BackupId;
 import java.nio.ByteBuffer;
@@ -37,6 +39,14 @@ ada6383dfd64ef2d535776c6138750448aacada595401cc627b461244763344945241215ea3ca7c5
     Head head = new Head(ID, ByteString.of("/d"), ByteString.of("s"), 2, 3, 4);
     assertThat(BackupFormat.decodeHead(ID, bytes(HEAD))).isEqualTo(head);
     assertThat(BackupFormat.encodeHead(head)).isEqualTo(bytes(HEAD));
+  }
+
+  @Test
+  void theGoldenUnflushedMountsAreReadAndWritten() {
+    String golden = "01 01 0500000000000000 0700000000000000 01000000 6d";
+    var mounts = List.of(new AwaitedMount(new SessionId(5), ByteString.of("m"), 7));
+    assertThat(BackupFormat.decodeUnflushed(bytes(golden))).isEqualTo(mounts);
+    assertThat(BackupFormat.encodeUnflushed(mounts)).isEqualTo(bytes(golden));
   }
 
   @Test

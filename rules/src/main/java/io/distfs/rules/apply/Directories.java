@@ -9,7 +9,6 @@ import io.distfs.rules.row.Level;
 import io.distfs.rules.row.Links;
 import io.distfs.rules.row.MetaTransaction;
 import io.distfs.rules.row.Refusal;
-import io.distfs.rules.row.SnapshotTable;
 import io.distfs.rules.row.Table;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.Credentials;
@@ -76,9 +75,9 @@ final class Directories {
    * @return its number among the orphans, 0 if links remain
    */
   static long unlinked(Transition transition, Inode directory, Dentry entry, Inode victim) {
-    Refusal.when(
-        victim.isDirectory() && SnapshotTable.hasAny(transition.transaction(), victim.id),
-        Errno.ENOTEMPTY);
+    if (victim.isDirectory()) {
+      SnapshotRule.beforeRemoval(transition, victim.id);
+    }
     victim.nlink = victim.isDirectory() ? 0 : victim.nlink - 1;
     victim.ctime = transition.now();
     transition.touch(victim);

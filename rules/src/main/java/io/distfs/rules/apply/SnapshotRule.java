@@ -80,6 +80,23 @@ final class SnapshotRule {
     }
   }
 
+  /**
+   * ENOTEMPTY if a directory has snapshots. Temporary ones end instead if the removal was written
+   * behind: they were taken beside a stale mount, whose acknowledged change must not fail.
+   */
+  static void beforeRemoval(Transition transition, InodeId directory) {
+    MetaTransaction transaction = transition.transaction();
+    while (SnapshotTable.hasAny(transaction, directory)) {
+      Refusal.when(
+          transition.level() < Level.SAFE_DEFAULTS
+              || !transition.isPromised()
+              || SnapshotTable.hasNamed(transaction, directory),
+          Errno.ENOTEMPTY);
+      long newest = SnapshotTable.newest(transaction, directory, Long.MAX_VALUE);
+      hide(transaction, SnapshotTable.existing(transaction, newest));
+    }
+  }
+
   /** Whether this name in a live directory leads to its snapshots, unless a real entry has it. */
   static boolean isListName(MetaReader reader, InodeId directory, FileName name) {
     return name.equals(SnapshotInfo.DIRECTORY_NAME) && SnapshotTable.hasNamed(reader, directory);

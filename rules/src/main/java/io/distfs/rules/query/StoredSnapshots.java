@@ -43,13 +43,15 @@ public final class StoredSnapshots {
             .collect(Collectors.toSet());
   }
 
-  /** The parent of a directory that could be removed, as far as snapshots go; otherwise null. */
+  /**
+   * The parent of a directory that could be removed, as far as named snapshots go; otherwise null.
+   */
   public @Nullable InodeId parentIfRemovable(InodeId directory) {
     Inode inode = new Records(reader).inode(directory);
     return inode == null
             || inode.parent == 0
             || directory.equals(InodeId.ROOT)
-            || SnapshotTable.hasAny(reader, directory)
+            || SnapshotTable.hasNamed(reader, directory)
         ? null
         : new InodeId(inode.parent);
   }

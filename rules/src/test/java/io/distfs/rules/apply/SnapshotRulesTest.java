@@ -286,6 +286,34 @@ final class SnapshotRulesTest {
     assertThat(upkeep()).isOne();
   }
 
+  private Errno removeHomeBehind() {
+    var part = new Mutation.Together.Part(Timestamp.EPOCH, scenario.rmdir(ROOT, "home"));
+    var parts = (Result.Parts) scenario.ok(new Mutation.Together(List.of(part), true, List.of()));
+    return parts.outcomes().getFirst().errno();
+  }
+
+  @Test
+  void onlyAnAcknowledgedRemovalEndsTheTemporarySnapshotsOfItsDirectory() {
+    scenario.system(new Mutation.RaiseLevel(Level.SCALE));
+    int _ = upkeep();
+    Mutation take = new Mutation.TakeSnapshot(home, null);
+    InodeId first = SnapshotIds.of(Scenario.granted(scenario.ok(take)), home);
+    InodeId second = SnapshotIds.of(Scenario.granted(scenario.ok(take)), home);
+    scenario.ok(scenario.unlink(home, "f"));
+    assertThat(removeHomeBehind()).as("as in version 0.4").isEqualTo(Errno.ENOTEMPTY);
+    upgrade();
+    scenario.refused(Errno.ENOTEMPTY, scenario.rmdir(ROOT, "home"));
+    scenario.ok(taking(home, "named"));
+    assertThat(removeHomeBehind()).isEqualTo(Errno.ENOTEMPTY);
+    scenario.ok(new Mutation.DeleteSnapshot(home, FileName.of("named")));
+
+    assertThat(removeHomeBehind()).isEqualTo(Errno.OK);
+
+    assertStale(first);
+    assertStale(second);
+    assertThat(upkeep()).isPositive();
+  }
+
   @Test
   void hardLinksFromBeforeTheUpgradeAreIndexedFirst() {
     IntStream.range(0, LinkRule.ENTRIES_PER_COMMAND)

@@ -201,8 +201,7 @@ public final class ChangeGate {
   private boolean clear(Arrival arrival, List<Wanted> touched, LeaseTable table, long now) {
     SessionId by = arrival.by();
     if (arrival.change().kind() == MutationKind.SNAPSHOT) {
-      InodeId parent = state.parentIfRemovable(arrival.change().inodes().getFirst());
-      return table.clearForSnapshot(by, touched, parent, leases::isStale, now);
+      return table.clearForSnapshot(by, touched, conflictingParent(arrival), leases::isStale, now);
     }
     List<InodeId> contents = arrival.change().contents();
     boolean isFree = table.isFree(by, touched, contents, now);
@@ -210,6 +209,17 @@ public final class ChangeGate {
       table.clear(by, touched, contents, now);
     }
     return isFree;
+  }
+
+  /**
+   * The parent of a snapshot's directory, if an unsent removal of that directory would conflict. A
+   * temporary snapshot, as backups take, ends with such a removal instead.
+   */
+  private @Nullable InodeId conflictingParent(Arrival snapshot) {
+    return snapshot.command().mutation() instanceof Mutation.TakeSnapshot take
+            && take.name() == null
+        ? null
+        : state.parentIfRemovable(snapshot.change().inodes().getFirst());
   }
 
   /** Who is overtaken gets no lease: beside a busy writer that would be so time after time. */
@@ -274,7 +284,7 @@ public final class ChangeGate {
   private boolean meetsLateWriter(Arrival arrival) {
     List<InodeId> inodes = touched(arrival.change()).stream().map(Wanted::inode).toList();
     if (arrival.change().kind() == MutationKind.SNAPSHOT) {
-      InodeId parent = state.parentIfRemovable(inodes.getFirst());
+      InodeId parent = conflictingParent(arrival);
       if (parent == null || !hasLateWriter(arrival, List.of(parent))) {
         return false; // it passes once the writer is stale
       }

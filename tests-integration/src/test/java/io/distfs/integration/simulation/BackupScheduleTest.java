@@ -9,6 +9,7 @@ import io.distfs.client.backup.BackupListener;
 import io.distfs.client.backup.BackupRestore;
 import io.distfs.client.backup.Head;
 import io.distfs.client.backup.Totals;
+import io.distfs.client.vfs.Vfs;
 import io.distfs.rules.row.BackupTable;
 import io.distfs.rules.row.StoreTable;
 import io.distfs.server.assembly.ServerParts;
@@ -20,9 +21,11 @@ import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.fs.NewMode;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.AwaitedMount;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.setting.Setting;
+import io.distfs.shared.setting.SettingsOwner;
 import io.distfs.shared.store.BackupId;
 import io.distfs.shared.store.BackupNote;
 import java.nio.file.Path;
@@ -269,6 +272,49 @@ class BackupScheduleTest {
     Cluster.awaitTrue(() -> rig.healthCodes().contains("BACKUP_DAMAGED"), "the check");
     Cluster.sleep(OldImage.ROUND);
     assertRestores(rig, first, "f", "first");
+  }
+
+  @Test
+  void backupsChecksAndPruningSpareAPausedMountAndTheBackupNamesIt(SimulatedNetwork network) {
+    StoreRig rig = start(network, 1);
+    CrowdMember mount = new CrowdMember(rig.cluster, 0, CrowdMember.Type.MOUNT);
+    InodeId home =
+        mount
+            .call(
+                vfs ->
+                    vfs.makeNode(
+                        InodeId.ROOT,
+                        FileName.of("home"),
+                        SimulatedKernel.DIRECTORY,
+                        0,
+                        Credentials.ROOT))
+            .inode();
+    mount.run(Vfs::syncAll);
+    rig.schedule(home, "minutely:2");
+    BackupId whole = rig.awaitBackupBeyond(List.of());
+    var _ = mount.create(InodeId.ROOT, "note");
+    var _ = mount.create(home, "first");
+    mount.run(
+        vfs ->
+            vfs.makeNode(home, FileName.of("unsent"), SimulatedKernel.FILE, 0, Credentials.ROOT));
+    mount.process.pause();
+
+    Cluster.awaitTrue(() -> !ids(rig).contains(whole), "the expiry of the first backup");
+    BackupId lacking = ids(rig).getFirst();
+    var _ = rig.scrub();
+    rig.mutate(new Mutation.ChangeSettings(SettingsOwner.of(home), Map.of(Setting.DEDUP, 1L)));
+    mount.process.resume();
+    Cluster.sleep(Duration.ofSeconds(5));
+
+    assertThat(mount.hasLostSession).isFalse();
+    var _ = mount.call(vfs -> vfs.lookup(home, FileName.of("unsent")));
+    assertThat(new BackupCatalog(bucket(rig)).list().unflushed().get(lacking))
+        .map(AwaitedMount::name)
+        .containsExactly(ByteString.of(mount.host.name));
+    Cluster.awaitTrue(
+        () ->
+            rig.objects().keySet().stream().noneMatch(key -> key.contains("/manifests/" + lacking)),
+        "the deletion of that record");
   }
 
   @Test

@@ -203,6 +203,26 @@ class StaleMountTest {
   }
 
   @Test
+  void aTemporarySnapshotYieldsToAnUnsentRemoval(SimulatedNetwork network) {
+    Cluster cluster = start(network, 3);
+    CrowdMember mount = new CrowdMember(cluster, 0, CrowdMember.Type.MOUNT);
+    Cluster.sleep(SETTLING);
+    InodeId volume = mount.call(StaleMountTest::makeVolume);
+    mount.run(vfs -> vfs.removeDirectory(InodeId.ROOT, FileName.of("volume"), Credentials.ROOT));
+    mount.process.pause();
+    try (AdminSession session = session(cluster)) {
+      assertThat(new SnapshotClient(session).take(volume, null, _ -> {}).unflushed()).hasSize(1);
+      mount.process.resume();
+      Cluster.sleep(SETTLING);
+
+      assertThat(mount.hasLostSession).isFalse();
+      assertThat(mount.call(Vfs::unsavedFiles)).isEmpty();
+      assertThatThrownBy(() -> mount.call(vfs -> vfs.lookup(InodeId.ROOT, FileName.of("volume"))))
+          .hasMessageContaining("ENOENT");
+    }
+  }
+
+  @Test
   void aScheduleWaitsForAMountThatMayHaveRemovedItsDirectory(SimulatedNetwork network) {
     Cluster cluster = start(network, 3);
     CrowdMember mount = new CrowdMember(cluster, 0, CrowdMember.Type.MOUNT);
