@@ -5,6 +5,7 @@ readonly unit_tools=(procps util-linux)
 readonly core_tools=(acl attr build-essential e2fsprogs fio git iproute2 psmisc python3 rsync sqlite3 xfsprogs)
 readonly extended_tools=(debhelper help2man nftables prometheus shellcheck strace systemd zip)
 readonly long_tools=(stress-ng fsmark dbench bonnie++ postmark postgresql debootstrap systemd-container xz-utils)
+readonly qemu_tools=(busybox-static kmod qemu-system-x86 socat xz-utils)
 
 is_left_out() { [[ ,$without, == *,$1,* ]]; }
 
@@ -46,9 +47,26 @@ ensure_long_tools() {
       die "the tests of Kubernetes need micromamba on PATH and cgroup v1; to leave them out, add --without kubernetes"
     fi
   fi
+  if [[ $1 == *KernelIT* ]] && ! is_left_out qemu; then
+    install_tools "${qemu_tools[@]}"
+    update_package_lists # the mirror keeps only the latest kernels
+    ensure_guest_kernel debian12 '6\.1\.0-[0-9]+'
+    ensure_guest_kernel newest '[0-9][^-]*(-[0-9]+)?'
+  fi
   install_tools "${long_tools[@]}"
   # Where Node.js is not Debian's it brings npm along, and Debian's npm conflicts with it.
   command -v npm >/dev/null || install_tools npm
+}
+
+# ensure_guest_kernel NAME RELEASE_PATTERN: unpacks the highest such release where VirtualMachine.java looks for it.
+ensure_guest_kernel() {
+  local directory=${XDG_CACHE_HOME:-$HOME/.cache}/distfs-tests/kernels/$1 package
+  local remedy="to leave out the tests on other kernels, add --without qemu"
+  package=$(apt-cache search --names-only "^linux-image-$2-amd64\$" | cut -d ' ' -f 1 | sort -V | tail -n 1)
+  [[ -n $package && $HOSTTYPE == x86_64 ]] || die "the kernel '$1' needs Debian's package sources for amd64; $remedy"
+  ! grep -qsxF "$package" "$directory/package" || return 0
+  say "Unpacking $package in $directory"
+  "$(dirname "${BASH_SOURCE[0]}")/unpack-kernel" "$package" "$directory" || die "$package could not be unpacked; $remedy"
 }
 
 # Installs SeaweedFS and Garage where S3Server.java looks for them.

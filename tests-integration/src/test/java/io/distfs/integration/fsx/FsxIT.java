@@ -2,7 +2,6 @@ package io.distfs.integration.fsx;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distfs.integration.harness.Cli;
 import io.distfs.integration.harness.TestCluster;
 import io.distfs.integration.harness.TestMount;
 import java.io.IOException;
@@ -67,7 +66,7 @@ final class FsxIT {
     try (TestMount first = mount(adapter);
         TestMount second = mount(adapter);
         TestMount third = mount(adapter)) {
-      String name = makeDirectoryWithQuota(first);
+      String name = FsxMain.makeDirectoryWithQuota(first);
       List<Path> seen = List.of(first.path(name), second.path(name), third.path(name));
       if (Boolean.getBoolean("distfs.fsx.oneMount")) {
         seen = List.of(first.path(name));
@@ -80,14 +79,6 @@ final class FsxIT {
           .isEmpty();
       assertThat(series.omitted()).as("operations that never took effect").isEmpty();
     }
-  }
-
-  private static String makeDirectoryWithQuota(TestMount mount) throws IOException {
-    Path made = Files.createTempDirectory(mount.point(), "fsx");
-    Path limited = Files.createDirectory(FileKind.quotaDirectory(made));
-    String quota = "quota=" + Ballast.QUOTA_BYTES / 1024 + "KiB";
-    Cli.ok("set", limited.toString(), quota);
-    return made.getFileName().toString();
   }
 
   private static TestMount mount(String adapter) throws IOException {

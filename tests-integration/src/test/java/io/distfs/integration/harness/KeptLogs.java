@@ -38,7 +38,7 @@ public final class KeptLogs
   }
 
   /** Keeps this file if a test fails while it exists. */
-  static void watch(Path log) {
+  public static void watch(Path log) {
     LOGS.add(log.toAbsolutePath());
   }
 

@@ -10,6 +10,7 @@ import java.util.Locale;
 public enum OptionalTool {
   S3,
   KUBERNETES,
+  QEMU,
   BROWSER;
 
   /** Aborts the test if the tool is left out, or missing. */

@@ -200,7 +200,8 @@ final class LongTestsTest {
   void onlyKnownToolsCanBeLeftOut(String options) {
     Shell.Output refused = Shell.run(Shell.LIMIT, command(options));
     assertThat(refused.status()).isEqualTo(1);
-    assertThat(refused.text()).startsWith("run-tests: --without wants s3, kubernetes or browser");
+    assertThat(refused.text())
+        .startsWith("run-tests: --without wants s3, kubernetes, qemu or browser");
   }
 
   @ParameterizedTest
