@@ -11,10 +11,12 @@ import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
@@ -33,11 +35,14 @@ final class AnchoredNames {
   /** The kernel's PROC_PID_INIT_INO. */
   private static final Path INITIAL_PID_NAMESPACE = Path.of("pid:[4026531836]");
 
+  /** Enough for tens of thousands of processes, unless one of them is stuck in exec. */
+  private static final Duration SCAN_LIMIT = Duration.ofSeconds(3);
+
   private final ReentrantLock lock = Scheduler.current().newLock();
 
-  /** A character for each byte; null if some processes cannot be seen. */
+  /** A character for each byte; empty if some processes cannot be seen. */
   @GuardedBy("lock")
-  private @Nullable Set<String> names;
+  private Optional<Set<String>> names = Optional.empty();
 
   @GuardedBy("lock")
   private long scannedNanos = Scheduler.current().nanos();
@@ -62,9 +67,10 @@ final class AnchoredNames {
     try {
       if (calledNanos - scannedNanos >= 0) {
         scannedNanos = Scheduler.current().nanos();
-        names = scan();
+        names =
+            ProcReads.within(SCAN_LIMIT, PROC, () -> Optional.ofNullable(scan()), Optional.empty());
       }
-      return names == null || names.contains(text(name.bytes()));
+      return names.map(found -> found.contains(text(name.bytes()))).orElse(true);
     } finally {
       lock.unlock();
     }

@@ -5,6 +5,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,18 +25,38 @@ public final class BlockedCaller implements PageCallers {
   private static final int SYSTEM_TICKS = 12;
   private static final long TICK_NANOS = 10_000_000;
 
+  /** For what {@link ProcReads} guards. A read takes microseconds, unless the thread is in exec. */
+  private static final Duration READ_LIMIT = Duration.ofMillis(200);
+
+  /** The kernel's word for a value that it does not show. */
+  private static final String HIDDEN = "0";
+
+  private static final String STATE = "\nState:\t";
+
   private final KilledCallers killed;
+  private final Path proc;
 
   public BlockedCaller(KilledCallers killed) {
+    this(killed, Path.of("/proc"));
+  }
+
+  BlockedCaller(KilledCallers killed, Path proc) {
     this.killed = killed;
+    this.proc = proc;
+  }
+
+  private Path taskOf(int thread) {
+    return proc.resolve(thread + "/task/" + thread);
   }
 
   @Override
   public boolean mayBeFaulting(int thread, InodeId inode) {
-    if (thread == 0) {
-      return true;
-    }
-    Path task = Path.of("/proc", Integer.toString(thread));
+    Path task = taskOf(thread);
+    return thread == 0
+        || ProcReads.within(READ_LIMIT, task, () -> mayBeFaulting(task, inode), true);
+  }
+
+  private static boolean mayBeFaulting(Path task, InodeId inode) {
     try {
       // "NUMBER ARGUMENTS... SP PC" in a system call, "-1 SP PC" outside one, or "running"
       String[] fields = Files.readString(task.resolve("syscall")).strip().split(" ", -1);
@@ -49,7 +71,7 @@ public final class BlockedCaller implements PageCallers {
       }
       return true;
     } catch (IOException e) {
-      LOG.debug("thread {} cannot be inspected: {}", thread, e.toString());
+      LOG.debug("thread {} cannot be inspected: {}", task, e.toString());
       return Files.exists(task);
     }
   }
@@ -60,15 +82,7 @@ public final class BlockedCaller implements PageCallers {
    */
   @Override
   public Sleep sleepOf(int thread) {
-    if (thread == 0) {
-      return Sleep.UNKNOWN;
-    }
-    try {
-      return sleepIn(Files.readString(Path.of("/proc", Integer.toString(thread), "wchan")));
-    } catch (IOException e) {
-      LOG.debug("thread {} cannot be inspected: {}", thread, e.toString());
-      return Sleep.UNKNOWN;
-    }
+    return thread == 0 ? Sleep.UNKNOWN : sleepIn(guarded(taskOf(thread), "wchan"));
   }
 
   static Sleep sleepIn(String function) {
@@ -80,23 +94,22 @@ public final class BlockedCaller implements PageCallers {
         : Sleep.UNKNOWN;
   }
 
-  /** By proc_pid_stat(5) and sched-stats.rst. Unlike wchan, these need no ptrace permission. */
+  /** By proc_pid_status(5) and sched-stats.rst. Unlike wchan, these need no ptrace permission. */
   @Override
   public Progress progressOf(int thread) {
     if (thread == 0) {
       return Progress.UNKNOWN;
     }
-    Path task = Path.of("/proc/" + thread + "/task/" + thread);
+    Path task = taskOf(thread);
     try {
-      String stat = Files.readString(task.resolve("stat"), StandardCharsets.ISO_8859_1);
-      String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
+      String status = text(task, "status");
       State state =
-          switch (fields[0]) {
-            case "R" -> State.RUNNABLE;
-            case "D" -> uninterruptibleIn(firstWord(task, "wchan"));
+          switch (status.charAt(status.indexOf(STATE) + STATE.length())) {
+            case 'R' -> State.RUNNABLE;
+            case 'D' -> uninterruptibleIn(guarded(task, "wchan"));
             default -> State.IDLE;
           };
-      return new Progress(state, cpuNanos(task, fields));
+      return new Progress(state, cpuNanos(task));
     } catch (IOException e) {
       LOG.debug("thread {} cannot be inspected: {}", thread, e.toString());
       return Progress.UNKNOWN;
@@ -105,22 +118,44 @@ public final class BlockedCaller implements PageCallers {
 
   /** The function is "0" without permission, and while the thread is still on a run queue. */
   static State uninterruptibleIn(String function) {
-    return function.equals("0") || sleepIn(function) == Sleep.ON_A_PAGE
+    return function.equals(HIDDEN) || sleepIn(function) == Sleep.ON_A_PAGE
         ? State.BLOCKED
         : State.IDLE;
   }
 
-  private static long cpuNanos(Path task, String[] stat) throws IOException {
-    long nanos = Long.parseLong(firstWord(task, "schedstat"));
-    return nanos > 0
-        ? nanos
-        : (Long.parseLong(stat[USER_TICKS]) + Long.parseLong(stat[SYSTEM_TICKS])) * TICK_NANOS;
+  /** A kernel may be built without schedstat. */
+  private static long cpuNanos(Path task) throws IOException {
+    long nanos =
+        Files.exists(task.resolve("schedstat"))
+            ? Long.parseLong(text(task, "schedstat").split(" ", -1)[0])
+            : 0;
+    if (nanos > 0) {
+      return nanos;
+    }
+    String stat = guarded(task, "stat");
+    if (stat.equals(HIDDEN)) {
+      return 0;
+    }
+    String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
+    return (Long.parseLong(fields[USER_TICKS]) + Long.parseLong(fields[SYSTEM_TICKS])) * TICK_NANOS;
   }
 
-  /** "0" if the kernel is built without the file. */
-  private static String firstWord(Path task, String name) throws IOException {
-    Path file = task.resolve(name);
-    return Files.exists(file) ? Files.readString(file).split(" ", -1)[0] : "0";
+  /** {@link #HIDDEN} if the file cannot be read in time, or at all. */
+  private static String guarded(Path task, String name) {
+    Supplier<String> read =
+        () -> {
+          try {
+            return text(task, name);
+          } catch (IOException e) {
+            LOG.debug("thread {} cannot be inspected: {}", task, e.toString());
+            return HIDDEN;
+          }
+        };
+    return ProcReads.within(READ_LIMIT, task, read, HIDDEN);
+  }
+
+  private static String text(Path task, String name) throws IOException {
+    return Files.readString(task.resolve(name), StandardCharsets.ISO_8859_1);
   }
 
   @Override

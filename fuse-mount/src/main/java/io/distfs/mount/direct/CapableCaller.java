@@ -1,5 +1,6 @@
 package io.distfs.mount.direct;
 
+import io.distfs.mount.adapter.ProcReads;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
@@ -8,6 +9,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -36,6 +38,9 @@ final class CapableCaller {
   private static final Logger LOG = LoggerFactory.getLogger(CapableCaller.class);
   private static final String EFFECTIVE = "CapEff:";
   private static final String USER_NAMESPACE = "ns/user";
+
+  /** Long, because a busy machine must not cost an administrator any rights. */
+  private static final Duration LINK_LIMIT = Duration.ofSeconds(5);
 
   private CapableCaller() {}
 
@@ -119,15 +124,17 @@ final class CapableCaller {
 
   /** Whether a caller has CAP_SYS_ADMIN over the whole machine, not in a container's namespace. */
   static boolean isAdministrator(int pid) {
-    if (!has(pid, SYS_ADMIN, List::of)) {
-      return false;
-    }
+    Path process = Path.of("/proc", Integer.toString(pid));
+    return has(pid, SYS_ADMIN, List::of)
+        && ProcReads.within(LINK_LIMIT, process, () -> isInOwnUserNamespace(process), false);
+  }
+
+  private static boolean isInOwnUserNamespace(Path process) {
     try {
-      Path process = Path.of("/proc", Integer.toString(pid));
       return Files.readSymbolicLink(process.resolve(USER_NAMESPACE))
           .equals(Files.readSymbolicLink(Path.of("/proc/self", USER_NAMESPACE)));
     } catch (IOException e) {
-      LOG.debug("the user namespace of process {} cannot be read", pid, e);
+      LOG.debug("the user namespace of {} cannot be read", process, e);
       return false;
     }
   }

@@ -45,6 +45,7 @@ class SchedulerHomeTest {
           "shared.metrics.MeasuredPool",
           // Of the mount's adapters, only the policy for files is simulated
           "mount.adapter.(BelievedNames|DirectoryNodes|KilledCallers|NotificationPool|ProcessIds).*",
+          "mount.adapter.ProcReads.*",
           // Commands, and what only they use
           "server.(command|setup|recovery)..*",
           "client.(admin|machine)..*",
