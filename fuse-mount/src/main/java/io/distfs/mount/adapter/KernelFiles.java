@@ -148,7 +148,9 @@ public final class KernelFiles implements AutoCloseable {
       prepare(file, opening, keepsPages);
       boolean bypasses =
           bypassesCache(file)
-              || (OpenFlags.isReadOnly(file.openFlags()) && uncached.hasAny(file.inode()));
+              || (mapsUncached
+                  && OpenFlags.isReadOnly(file.openFlags())
+                  && uncached.hasAny(file.inode()));
       Opened opened = new Opened(attributes, bypasses, keepsPages);
       isTaken =
           OpenFlags.has(file.openFlags(), O_TRUNC)
@@ -188,6 +190,10 @@ public final class KernelFiles implements AutoCloseable {
   private CachedFiles.Opening track(OpenFile file, boolean isCreate) {
     if (writesUncached(file)) {
       uncached.opened(file.inode());
+      if (!mapsUncached && !policy.bypassed()) {
+        uncached.paging(
+            file.inode()); // such a kernel may keep earlier pages, and its readers use them
+      }
     }
     return files.opened(file, isCreate);
   }
@@ -220,11 +226,13 @@ public final class KernelFiles implements AutoCloseable {
   /**
    * Whether writes through this handle bypass the page cache. Through it the kernel would cut an
    * append in two where a page begins, and what another mount appends could come between. With
-   * O_DIRECT alone it truncates the file to its cached size after a failed write beyond that.
+   * O_DIRECT alone it truncates the file to its cached size after a failed write beyond that. A
+   * write-only descriptor cannot be mapped, so it loses nothing on any kernel.
    */
   public boolean bypassesCache(OpenFile file) {
     int flags = file.openFlags();
     return policy.bypassed()
+        || (OpenFlags.has(flags, O_APPEND) && OpenFlags.isWriteOnly(flags))
         || (mapsUncached && (OpenFlags.has(flags, O_APPEND | O_DIRECT) || isOnlyFilled(flags)));
   }
 
@@ -257,10 +265,15 @@ public final class KernelFiles implements AutoCloseable {
     }
   }
 
-  /** A write(2). */
-  public void write(Write write) {
+  /**
+   * A write(2).
+   *
+   * @param isDirect whether the request has FUSE_WRITE_LOCKOWNER, as direct I/O does. A handle that
+   *     an earlier version has opened may use the pages although this one would not let it
+   */
+  public void write(Write write, boolean isDirect) {
     policy.used(write.handle);
-    if (bypassesCache(write.request.file())) {
+    if (isDirect && bypassesCache(write.request.file())) {
       writes.pastPages(write, () -> uncached.isPaged(write.request.inode()));
     } else {
       writes.throughPages(write);

@@ -37,6 +37,7 @@ import java.util.function.IntPredicate;
 final class FileOperations {
   private static final int OPEN_KILL_SUIDGID = 1;
   private static final int WRITE_CACHE = 1;
+  private static final int WRITE_OWNED = 1 << 1;
 
   /** FUSE_READ_LOCKOWNER: only a read past the page cache has one. */
   private static final int READ_OWNED = 1 << 1;
@@ -213,7 +214,7 @@ final class FileOperations {
     if ((exchange.intAt(WRITE_FLAGS) & WRITE_CACHE) != 0) {
       kernel.writeBack(write, handles.isFenced(file.inode()));
     } else {
-      kernel.write(write);
+      kernel.write(write, (exchange.intAt(WRITE_FLAGS) & WRITE_OWNED) != 0);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.distfs.mount.jnr;
 
+import io.distfs.client.vfs.Vfs;
 import io.distfs.client.vfs.Vfs.OpenFile;
 import io.distfs.mount.adapter.HandleTable;
 import io.distfs.mount.adapter.IoRequest;
@@ -20,13 +21,16 @@ import java.util.function.IntPredicate;
 final class FileOperations {
   private static final int SETGID = 02000;
 
+  private final Vfs vfs;
   private final Replies replies;
   private final Callers callers;
   private final AclChecks acls;
   private final HandleTable<OpenFile> files;
   private final KernelFiles kernel;
 
-  FileOperations(Replies replies, AclChecks acls, HandleTable<OpenFile> files, KernelFiles kernel) {
+  FileOperations(
+      Vfs vfs, Replies replies, AclChecks acls, HandleTable<OpenFile> files, KernelFiles kernel) {
+    this.vfs = vfs;
     this.replies = replies;
     this.callers = acls.callers();
     this.acls = acls;
@@ -133,18 +137,27 @@ final class FileOperations {
         () -> {
           long handle = FileInfoLayout.handle(fileInfo);
           ByteBuffer bytes = Memory.buffer(data, size);
+          boolean isDirect = FileInfoLayout.lockOwner(fileInfo) != 0;
           var write =
               new KernelFiles.Write(
                   handle,
                   decode(request, handle, offset, bytes, count -> replies.written(request, count)),
                   FileInfoLayout.openFlags(fileInfo),
-                  () -> {});
+                  isDirect ? () -> dropPrivileges(request, new InodeId(inode)) : () -> {});
           if (FileInfoLayout.isWriteBack(fileInfo)) {
             kernel.writeBack(write, false);
           } else {
-            kernel.write(write);
+            kernel.write(write, isDirect);
           }
         });
+  }
+
+  /** The kernel does so only before writes to its pages. */
+  private void dropPrivileges(long request, InodeId inode) {
+    if (!callers.of(request).isRoot()
+        && vfs.dropPrivileges(inode, () -> callers.withGroups(request))) {
+      kernel.attributesChanged(inode);
+    }
   }
 
   private IoRequest decode(

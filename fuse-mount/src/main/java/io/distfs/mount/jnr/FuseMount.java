@@ -172,7 +172,7 @@ public final class FuseMount implements FuseAdapter {
     OperationTable table = new OperationTable(runtime);
     new InodeOperations(vfs, replies, acls, files, kernelFiles).register(table);
     new NamespaceOperations(vfs, replies, acls, directories).register(table);
-    new FileOperations(replies, acls, files, kernelFiles).register(table);
+    new FileOperations(vfs, replies, acls, files, kernelFiles).register(table);
     new LockOperations(vfs, replies, files, locks).register(table);
     new DirectoryOperations(vfs, replies, acls).register(table);
     new XattrOperations(vfs, replies, acls).register(table);

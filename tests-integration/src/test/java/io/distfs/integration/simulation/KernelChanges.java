@@ -55,14 +55,18 @@ final class KernelChanges {
   /** fuse_direct_write_iter. */
   private void writeDirectly(long position, byte[] bytes, Runnable guard) {
     long end = 0;
-    inode.invalidatePages(position, position + bytes.length);
+    if (kernel.linux.invalidatesDirectWrites) {
+      inode.invalidatePages(position, position + bytes.length);
+    }
     try {
       send(position, bytes, guard);
       end = position + bytes.length;
     } finally {
       inode.changed(end);
     }
-    inode.invalidatePages(position, end);
+    if (kernel.linux.invalidatesDirectWrites) {
+      inode.invalidatePages(position, end);
+    }
   }
 
   /** fuse_perform_write. */
@@ -123,7 +127,9 @@ final class KernelChanges {
                 position,
                 bytes,
                 write ->
-                    kernel.files.write(new KernelFiles.Write(file.handle, write, flags, guard))));
+                    kernel.files.write(
+                        new KernelFiles.Write(file.handle, write, flags, guard),
+                        file.bypassesCache)));
   }
 
   /** ftruncate(2): fuse_do_setattr. */

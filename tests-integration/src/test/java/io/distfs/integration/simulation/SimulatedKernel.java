@@ -40,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedKernel implements InvalidationListener {
   static final Credentials ROOT = Credentials.ROOT;
   static final int READ_ONLY = 0;
+  static final int WRITE_ONLY = 1;
   static final int READ_WRITE = 2;
   static final int TRUNCATE = 01000;
   static final int APPEND = 02000;
