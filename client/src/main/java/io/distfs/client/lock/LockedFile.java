@@ -53,6 +53,9 @@ final class LockedFile {
     /** Lock calls begun, ever. */
     long begun;
 
+    /** Whether {@link #held} is a guess. */
+    boolean isInherited;
+
     boolean isInUse() {
       return !calls.isEmpty() || !held.isEmpty();
     }
@@ -79,6 +82,7 @@ final class LockedFile {
       use.handles.add(left.open());
       use.recorded.add(left.open());
       if (left.isInUse()) {
+        use.isInherited = true;
         use.held.add(-1, Long.MAX_VALUE);
         use.exclusive.add(-1, Long.MAX_VALUE);
       }
@@ -269,6 +273,18 @@ final class LockedFile {
         record(owner, use);
         update();
       }
+    } finally {
+      mutex.unlock();
+    }
+  }
+
+  boolean mayHoldRangeEndingAt(Owner owner, long last) {
+    mutex.lock();
+    try {
+      Use use = uses.get(owner);
+      return use != null
+          && use.held.within(last - 1, last + 1).stream()
+              .anyMatch(range -> range.to() == last || use.isInherited);
     } finally {
       mutex.unlock();
     }

@@ -162,7 +162,8 @@ public final class Locks {
     return delegations.returnAll();
   }
 
-  private void failOpens(InodeId inode) {
+  /** Makes the current opens of a file return EIO. */
+  void failOpens(InodeId inode) {
     metadata
         .journal()
         .put(new StateRecord.LostLocks(inode, lost.merge(inode, lastHandle.get(), Math::max)));
@@ -396,6 +397,16 @@ public final class Locks {
   /** Whether this client has locks on the inode, or asks for some. */
   public boolean isLocked(InodeId inode) {
     return locked.containsKey(inode);
+  }
+
+  /** Whether an owner may hold, on any file, a range whose last byte is this one. */
+  boolean mayHoldRangeEndingAt(Owner owner, long last) {
+    return locked.values().stream().anyMatch(file -> file.mayHoldRangeEndingAt(owner, last));
+  }
+
+  /** Whether a file is open whose locks were lost. */
+  boolean hasLost() {
+    return !lost.isEmpty();
   }
 
   /** A close of an open, perhaps the last. */

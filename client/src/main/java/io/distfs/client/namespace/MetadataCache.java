@@ -208,7 +208,7 @@ public final class MetadataCache implements CacheView, FileParts.AttributeSink {
   }
 
   /** See {@link NameCache#entriesByInode}. */
-  Map<InodeId, Footprint.Entry> entriesByInode() {
+  public Map<InodeId, Footprint.Entry> entriesByInode() {
     return names.entriesByInode();
   }
 

@@ -23,6 +23,7 @@ import io.distfs.client.lease.LeasedCalls;
 import io.distfs.client.lease.WriteLeases;
 import io.distfs.client.lock.Delegations;
 import io.distfs.client.lock.Locks;
+import io.distfs.client.lock.SqliteLocks;
 import io.distfs.client.loss.MountLosses;
 import io.distfs.client.meta.MetaSession;
 import io.distfs.client.meta.MetadataClient;
@@ -167,7 +168,15 @@ final class ClientAssembly {
     late.frontEnd.openFiles = files::inUse;
     late.frontEnd.isOpen = files::isInUse;
     OpenFolders folders = new OpenFolders(behind.ledger());
-    late.wired = new Wired(cache, files, folders, locks, invalidations, outcomes);
+    late.wired =
+        new Wired(
+            cache,
+            files,
+            folders,
+            locks,
+            new SqliteLocks(locks, files, metadata),
+            invalidations,
+            outcomes);
     LeaseKeeper keeper =
         leased == null
             ? null
@@ -241,6 +250,7 @@ final class ClientAssembly {
       Files files,
       OpenFolders folders,
       Locks locks,
+      SqliteLocks sqlite,
       InvalidationQueue invalidations,
       DirtyOutcomes outcomes) {}
 
@@ -269,6 +279,7 @@ final class ClientAssembly {
     public void sessionLost(MetaSession session) {
       wired().files.sessionLost();
       wired().locks.sessionLost(session);
+      wired().sqlite.failOpenLogs(wired().cache::entriesByInode);
       wired().outcomes.report();
     }
 

@@ -12,6 +12,7 @@ import io.distfs.client.journal.InheritedState;
 import io.distfs.client.journal.StateRecord;
 import io.distfs.client.lease.HeldLeases;
 import io.distfs.client.lock.Locks;
+import io.distfs.client.lock.SqliteLocks;
 import io.distfs.client.meta.MetadataClient;
 import io.distfs.client.namespace.AttributeChanges;
 import io.distfs.client.namespace.MetadataCache;
@@ -61,6 +62,7 @@ final class DistfsVfs implements Vfs {
   private final MetadataClient metadata;
   private final Files files;
   private final Locks locks;
+  private final SqliteLocks sqlite;
   private final Resolver resolver;
   private final MetadataCache cache;
   private final HeldLeases leases;
@@ -95,6 +97,7 @@ final class DistfsVfs implements Vfs {
     this.metadata = metadata;
     this.files = files;
     this.locks = locks;
+    this.sqlite = new SqliteLocks(locks, files, metadata);
     this.resolver = caches.namespace().resolver();
     this.cache = resolver.cache();
     this.leases = caches.leases();
@@ -505,7 +508,7 @@ final class DistfsVfs implements Vfs {
 
   @Override
   public void lock(OpenFile file, FileLock lock, boolean wait) {
-    locks.lock(FileCalls.handle(file).locking(), lock, wait);
+    sqlite.lock(FileCalls.handle(file).locking(), lock, wait);
     if (lock.mode() != FileLock.Mode.UNLOCK && !leases.isByLease()) {
       // Files beside this one are made and removed under it: a database looks for its journal.
       cache.invalidateEntries();

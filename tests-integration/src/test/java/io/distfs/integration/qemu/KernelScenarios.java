@@ -75,6 +75,11 @@ abstract class KernelScenarios {
   }
 
   @Test
+  void sqliteInWalModeIsUsedByOneMountAtATime() throws IOException {
+    python("wal_turns.py");
+  }
+
+  @Test
   void fsxAgreesWithALocalFile() throws IOException {
     String java =
         OwnMachine.java(FsxMain.class).stream().map(word -> "'" + word + "'").collect(joining(" "));

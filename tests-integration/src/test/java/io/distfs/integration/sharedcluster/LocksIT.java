@@ -3,6 +3,7 @@ package io.distfs.integration.sharedcluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.distfs.integration.harness.Checkout;
 import io.distfs.integration.harness.Shell;
 import io.distfs.integration.harness.TestMount;
 import io.distfs.integration.harness.TwoMounts;
@@ -194,5 +195,11 @@ final class LocksIT {
             """
                 .formatted(one, other));
     assertThat(output).endsWith("ok\n80\n");
+  }
+
+  @Test
+  void sqliteInWalModeIsUsedByOneMountAtATime() {
+    Path script = Checkout.file("tests-integration/src/test/resources/tools/wal_turns.py");
+    Shell.bash("python3 '%s' '%s' '%s'".formatted(script, one, other));
   }
 }
