@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * What the servers refuse to cut with one command (E2BIG), because the file lies there in too many
- * pieces, in steps they take. Thread-safe; blocks its caller.
+ * What servers below feature level 17 refuse to cut with one command (E2BIG), because the file lies
+ * there in too many pieces, in steps they take. Thread-safe; blocks its caller.
  */
 final class PiecewiseCut {
   private static final int CLEAR = Mutation.Allocate.PUNCH_HOLE | Mutation.Allocate.KEEP_SIZE;

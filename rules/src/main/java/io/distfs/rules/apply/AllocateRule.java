@@ -1,23 +1,32 @@
 package io.distfs.rules.apply;
 
 import io.distfs.rules.row.Inode;
+import io.distfs.rules.row.Level;
 import io.distfs.rules.row.Refusal;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Result;
 
-/** fallocate(2), a bounded number of segments at a time. Stateless. */
+/**
+ * fallocate(2). Reserves a bounded number of segments at a time, but clears a whole range at once.
+ * Stateless.
+ */
 final class AllocateRule {
   private AllocateRule() {}
 
   static Result allocate(Transition transition, Mutation.Allocate wish) {
     check(wish);
     Inode inode = ContentRule.regular(transition, wish.inode());
-    long length = Contents.bounded(transition, inode, wish.offset(), wish.length());
-    length = Reservations.bounded(transition, inode, wish.offset(), length);
+    boolean clears =
+        (wish.mode() & (Mutation.Allocate.PUNCH_HOLE | Mutation.Allocate.ZERO_RANGE)) != 0;
+    long length = wish.length();
+    if (!clears || transition.level() < Level.SAFE_DEFAULTS) {
+      length = Contents.bounded(transition, inode, wish.offset(), length);
+      length = Reservations.bounded(transition, inode, wish.offset(), length);
+    }
     long end = wish.offset() + length;
     long before = transition.counters().reservedBytes;
-    if ((wish.mode() & (Mutation.Allocate.PUNCH_HOLE | Mutation.Allocate.ZERO_RANGE)) != 0) {
+    if (clears) {
       Contents.cut(transition, inode, wish.offset(), end);
     }
     if ((wish.mode() & Mutation.Allocate.PUNCH_HOLE) == 0) {

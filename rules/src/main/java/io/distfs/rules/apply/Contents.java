@@ -8,12 +8,14 @@ import io.distfs.rules.row.MetaTransaction;
 import io.distfs.rules.row.SegmentCodec;
 import io.distfs.rules.row.SegmentScan;
 import io.distfs.rules.row.Table;
+import io.distfs.rules.row.VisibleRows;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.fs.InlineSegment;
 import io.distfs.shared.fs.Segment;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * The segment map of a file: putting runs in, cutting ranges out, and the accounts that go with it
@@ -46,28 +48,58 @@ final class Contents {
   }
 
   /**
-   * Makes {@code from <= x < to} a hole, with nothing reserved; E2BIG if it has too many pieces.
+   * Makes {@code from <= x < to} a hole, with nothing reserved. Below level 17, E2BIG if it has too
+   * many pieces.
    */
   static void cut(Transition transition, Inode inode, long from, long to) {
-    Reservations.release(transition, inode, from, to);
-    for (Segment segment : overlapping(transition, inode, from, to)) {
-      List<Segment> rest = new ArrayList<>(2);
-      if (segment.offset() < from) {
-        rest.add(part(segment, segment.offset(), from));
-      }
-      if (segment.end() > to) {
-        rest.add(part(segment, to, segment.end()));
-      }
-      // What stays is counted before what goes: the block must not pass through no reference.
-      if (segment instanceof Extent extent && !rest.isEmpty()) {
-        Blocks.addReferences(transition, extent.block(), rest.size());
-      }
-      remove(transition, inode, segment);
-      for (Segment piece : rest) {
-        store(transition, inode, piece);
-        if (piece instanceof Extent) {
-          transition.noteChurn(inode.id, -piece.length());
+    if (!cut(transition, inode, from, to, transition::countCut)) {
+      // Splits the pieces that cross the ends.
+      cut(transition, inode, from, from + 1, () -> true);
+      cut(transition, inode, to - 1, to, () -> true);
+      DeferredCuts.defer(transition, inode, from, to);
+    }
+  }
+
+  /** Cuts one piece after the other while the budget allows it; returns whether that was all. */
+  private static boolean cut(
+      Transition transition, Inode inode, long from, long to, BooleanSupplier budget) {
+    if (!Reservations.release(transition, inode, from, to, budget)) {
+      return false;
+    }
+    // Nothing lies beyond the end, so that an append, the usual write, needs no search.
+    if (inode.allocatedBytes == 0 || from >= inode.size) {
+      return true;
+    }
+    // Behind the end there may be millions of removed ones to pass, of a file cut step by step.
+    long end = Math.min(to, inode.size);
+    try (SegmentScan scan = new SegmentScan(transition.transaction(), inode, from, end)) {
+      for (Segment segment = scan.next(); segment != null; segment = scan.next()) {
+        if (!budget.getAsBoolean()) {
+          return false;
         }
+        cut(transition, inode, segment, from, to);
+      }
+    }
+    return true;
+  }
+
+  private static void cut(Transition transition, Inode inode, Segment segment, long from, long to) {
+    List<Segment> rest = new ArrayList<>(2);
+    if (segment.offset() < from) {
+      rest.add(part(segment, segment.offset(), from));
+    }
+    if (segment.end() > to) {
+      rest.add(part(segment, to, segment.end()));
+    }
+    // What stays is counted before what goes: the block must not pass through no reference.
+    if (segment instanceof Extent extent && !rest.isEmpty()) {
+      Blocks.addReferences(transition, extent.block(), rest.size());
+    }
+    remove(transition, inode, segment);
+    for (Segment piece : rest) {
+      store(transition, inode, piece);
+      if (piece instanceof Extent) {
+        transition.noteChurn(inode.id, -piece.length());
       }
     }
   }
@@ -167,24 +199,8 @@ final class Contents {
     }
   }
 
-  private static List<Segment> overlapping(Transition transition, Inode inode, long from, long to) {
-    List<Segment> segments = new ArrayList<>();
-    // Nothing lies beyond the end, so that an append, the usual write, needs no search.
-    if (inode.allocatedBytes == 0 || from >= inode.size) {
-      return segments;
-    }
-    // Behind the end there may be millions of removed ones to pass, of a file cut step by step.
-    long end = Math.min(to, inode.size);
-    try (SegmentScan scan = new SegmentScan(transition.transaction(), inode, from, end)) {
-      for (Segment segment = scan.next(); segment != null; segment = scan.next()) {
-        transition.countCut();
-        segments.add(segment);
-      }
-    }
-    return segments;
-  }
-
   private static void store(Transition transition, Inode inode, Segment segment) {
+    DeferredCuts.vacate(transition, inode.id, segment.end() - 1);
     byte[] key = Keys.segment(inode.id, segment);
     inode.allocatedBytes += segment.length();
     switch (segment) {
@@ -225,7 +241,9 @@ final class Contents {
       return segment;
     }
     long lastByte = segment.offset() - 1;
-    byte[] value = transition.transaction().get(Table.INLINE, Keys.of(inode.id.value(), lastByte));
+    byte[] value =
+        VisibleRows.of(transition.transaction())
+            .get(Table.INLINE, Keys.of(inode.id.value(), lastByte));
     if (value == null) {
       return segment;
     }

@@ -1,6 +1,7 @@
 package io.distfs.rules.apply;
 
 import io.distfs.rules.row.CorruptStateException;
+import io.distfs.rules.row.DeferredCut;
 import io.distfs.rules.row.Inode;
 import io.distfs.rules.row.Keys;
 import io.distfs.rules.row.Limits;
@@ -134,6 +135,10 @@ final class Orphans {
 
   static Result collect(Transition transition, Mutation.CollectOrphans wish) {
     Refusal.when(wish.segmentsMax() < 1, Errno.EINVAL);
+    if (DeferredCut.count(transition.transaction()) > 0) { // first: their files must outlive them
+      DeferredCuts.drain(transition, wish.segmentsMax());
+      return new Result.Collected(0, true);
+    }
     long newest = transition.counters().orphanSequence;
     List<OrphanRecord> free = free(transition.transaction(), newest, wish.segmentsMax());
     int budget = wish.segmentsMax();

@@ -14,6 +14,7 @@ import io.distfs.rules.row.SnapshotRecord;
 import io.distfs.rules.row.SnapshotTable;
 import io.distfs.rules.row.Table;
 import io.distfs.rules.row.VersionCursor;
+import io.distfs.rules.row.VisibleRows;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.Extent;
@@ -134,7 +135,7 @@ final class PackRule {
       return false;
     }
     byte[] key = Keys.segment(inode.id, copy);
-    byte[] row = transaction.get(Table.INLINE, key);
+    byte[] row = VisibleRows.of(transaction).get(Table.INLINE, key);
     if (row == null || !hasLength(row, copy)) {
       return false;
     }

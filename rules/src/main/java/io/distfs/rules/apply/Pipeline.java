@@ -90,7 +90,8 @@ final class Pipeline {
 
   private static boolean isDeferred(Transition transition, Command command, SessionState state) {
     return LateDeliveryRule.isFenced(transition, state)
-        || DelegationRule.defers(transition, state, command.mutation());
+        || DelegationRule.defers(transition, state, command.mutation())
+        || SnapshotRule.mustWait(transition, command.mutation());
   }
 
   private static Outcome next(Transition transition, Command command, SessionState state) {

@@ -14,6 +14,7 @@ import io.distfs.shared.fs.ByteRange;
 import io.distfs.shared.fs.Segment;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * Space that is reserved for ranges of files without data: disjoint from each other and from the
@@ -34,7 +35,16 @@ final class Reservations {
 
   /** Reserves space for the holes of {@code from <= x < to}. */
   static void reserve(Transition transition, Inode inode, long from, long to) {
-    release(transition, inode, from, to);
+    // The caller has bounded the range, so its records only count toward those of the entry.
+    release(
+        transition,
+        inode,
+        from,
+        to,
+        () -> {
+          transition.countCut();
+          return true;
+        });
     List<ByteRange> holes = new ArrayList<>();
     long at = from;
     try (SegmentScan scan = new SegmentScan(transition.transaction(), inode.id, from, to)) {
@@ -53,22 +63,35 @@ final class Reservations {
     }
   }
 
-  /** Gives up what is reserved of {@code from <= x < to}. */
-  static void release(Transition transition, Inode inode, long from, long to) {
+  /**
+   * Gives up what is reserved of {@code from <= x < to}, while the budget allows another record.
+   * Returns whether that was all.
+   */
+  static boolean release(
+      Transition transition, Inode inode, long from, long to, BooleanSupplier budget) {
     // The usual filesystem has no reservations, and its writes need no search for them.
     if (transition.counters().reservedBytes == 0 || inode.allocatedBytes == 0) {
-      return;
+      return true;
     }
-    for (ByteRange range : ReservationTable.within(transition.transaction(), inode.id, from, to)) {
-      transition.countCut();
-      remove(transition, inode, range);
-      if (range.offset() < from) {
-        put(transition, inode, new ByteRange(range.offset(), from - range.offset()));
-      }
-      if (range.end() > to) {
-        put(transition, inode, new ByteRange(to, range.end() - to));
+    try (MetaReader.Cursor rows = ReservationTable.scan(transition.transaction(), inode.id, from)) {
+      while (rows.next()) {
+        ByteRange range = ReservationTable.decode(rows);
+        if (range.offset() >= to) {
+          break;
+        }
+        if (!budget.getAsBoolean()) {
+          return false;
+        }
+        remove(transition, inode, range);
+        if (range.offset() < from) {
+          put(transition, inode, new ByteRange(range.offset(), from - range.offset()));
+        }
+        if (range.end() > to) {
+          put(transition, inode, new ByteRange(to, range.end() - to));
+        }
       }
     }
+    return true;
   }
 
   /** Removes up to so many records, whichever; returns how many. For a file nobody reads. */
@@ -108,6 +131,7 @@ final class Reservations {
   }
 
   private static void put(Transition transition, Inode inode, ByteRange range) {
+    DeferredCuts.vacate(transition, inode.id, range.end() - 1);
     inode.allocatedBytes += range.length();
     transition.counters().reservedBytes += range.length();
     ReservationTable.put(transition.transaction(), inode, range);

@@ -1,5 +1,6 @@
 package io.distfs.rules.apply;
 
+import io.distfs.rules.row.DeferredCut;
 import io.distfs.rules.row.Inode;
 import io.distfs.rules.row.Level;
 import io.distfs.rules.row.LinkIndex;
@@ -45,6 +46,7 @@ final class SnapshotRule {
     Refusal.when(counters.stored() >= countMax, Errno.EMLINK);
     Refusal.when(transition.counters().nextInode > SnapshotIds.INODE_MAX, Errno.ERANGE);
     Refusal.when(!LinkIndex.isComplete(transaction), Errno.EBUSY);
+    Refusal.when(mustWait(transition, take), Errno.EAGAIN);
     long number = counters.newest() + 1;
     while (SnapshotIds.slot(number) == 0
         || SnapshotTable.inSlot(transaction, SnapshotIds.slot(number)) != null) {
@@ -59,6 +61,12 @@ final class SnapshotRule {
     }
     counters.taken(number).write(transaction);
     return new Result.Granted(number, 1);
+  }
+
+  /** Whether this is a snapshot that has to wait for {@link DeferredCuts}. */
+  static boolean mustWait(Transition transition, Mutation mutation) {
+    return mutation instanceof Mutation.TakeSnapshot
+        && DeferredCut.count(transition.transaction()) > 0;
   }
 
   static Result delete(Transition transition, Mutation.DeleteSnapshot delete) {

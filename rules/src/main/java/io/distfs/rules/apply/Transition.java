@@ -255,9 +255,18 @@ public final class Transition {
     return audited;
   }
 
-  /** The command cuts one more piece of a file: E2BIG if it is one too many. */
-  void countCut() {
-    Refusal.when(++cuts > Limits.CUTS_PER_COMMAND_MAX, Errno.E2BIG);
+  /**
+   * Whether the command may delete one more piece of a file. Below level 17 one too many is E2BIG.
+   */
+  boolean countCut() {
+    if (level < Level.SAFE_DEFAULTS) {
+      Refusal.when(++cuts > Limits.CUTS_PER_COMMAND_MAX, Errno.E2BIG);
+      return true;
+    }
+    int room = Limits.CUTS_PER_ENTRY_MAX - cutsBefore;
+    boolean fits = cuts < Math.clamp(room, Limits.CUTS_ALWAYS, Limits.CUTS_PER_COMMAND_MAX);
+    cuts += fits ? 1 : 0;
+    return fits;
   }
 
   /** E2BIG if the command at work has cut much, and others of its entry already enough. */

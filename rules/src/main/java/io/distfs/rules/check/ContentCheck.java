@@ -6,10 +6,12 @@ import io.distfs.rules.query.PathReader;
 import io.distfs.rules.query.SnapshotReader;
 import io.distfs.rules.row.BlockRecord;
 import io.distfs.rules.row.Containment;
+import io.distfs.rules.row.DeferredCut;
 import io.distfs.rules.row.HistoryKey;
 import io.distfs.rules.row.Inode;
 import io.distfs.rules.row.InodeCodec;
 import io.distfs.rules.row.Keys;
+import io.distfs.rules.row.MetaReader;
 import io.distfs.rules.row.Pin;
 import io.distfs.rules.row.ReclaimCodec;
 import io.distfs.rules.row.ReclaimTable;
@@ -31,6 +33,7 @@ import io.distfs.shared.fs.Segment;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.ServerId;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -68,11 +71,12 @@ final class ContentCheck {
     try (byInode) {
       inspection.each(Table.INODE, this::inode);
     }
-    for (Table table : new Table[] {Table.EXTENT, Table.INLINE, Table.RESERVED}) {
+    for (Table table : DeferredCut.TABLES) {
       checkOwners(table, (owners, key) -> segmentOwner(owners, table, key));
     }
     checkOwners(Table.XATTR, this::xattrOwner);
     inspection.each(Table.HISTORY, this::history);
+    checkDeferredCuts();
     inspection.compare("reserved bytes", inspection.counters().reservedBytes, reservedBytes);
     inspection.compare("inline bytes", inspection.counters().inlineBytes, inlineBytes);
     Consumer<RowTally> extents = this::countReferences;
@@ -130,6 +134,37 @@ final class ContentCheck {
     inspection.compare(what + "'s inline bytes", inode.inlineBytes, inline);
     if (inline > InlineSegment.BYTES_MAX) {
       inspection.problem(what + " has " + inline + " inline bytes, over the limit");
+    }
+  }
+
+  private void checkDeferredCuts() {
+    MetaReader reader = records.reader();
+    long count = 0;
+    DeferredCut cut = DeferredCut.ceiling(reader, Keys.FIRST);
+    for (byte[] end = Keys.FIRST; cut != null; cut = DeferredCut.ceiling(reader, end)) {
+      count++;
+      if (cut.first() > cut.last() || Arrays.compareUnsigned(cut.firstKey(), end) < 0) {
+        inspection.problem(cut + " is empty, or overlaps the one before");
+      }
+      end = cut.endKey();
+      for (Table table : DeferredCut.TABLES) {
+        inspection.each(
+            reader, table, cut.firstKey(), end, (key, value) -> hidden(table, key, value));
+      }
+    }
+    inspection.compare("number of deferred cuts", DeferredCut.count(reader), count);
+  }
+
+  private void hidden(Table table, byte[] key, byte[] value) {
+    if (table == Table.INLINE) {
+      inlineBytes += DeferredCut.rowBytes(table, key, value);
+    } else if (table == Table.RESERVED) {
+      reservedBytes += DeferredCut.rowBytes(table, key, value);
+    } else {
+      checkExtent(
+          null,
+          "a deferred cut of file " + Keys.numberAt(key, 0),
+          SegmentCodec.decodeExtent(SegmentScan.lastByte(key), value));
     }
   }
 

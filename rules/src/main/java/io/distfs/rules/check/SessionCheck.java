@@ -364,6 +364,7 @@ final class SessionCheck {
         checkRepackGrant(RepackGrant.decode(value));
       }
       case Keys.META_REFERENCE_BACKFILL_TAG, Keys.META_SPARSE_TAG -> Keys.checkLength(key, 1);
+      case Keys.META_CUT_TAG -> {} // see ContentCheck
       case Keys.META_WALK_TAG -> {
         Keys.checkLength(key, 2);
         WalkRecord _ = WalkRecord.decode(value);

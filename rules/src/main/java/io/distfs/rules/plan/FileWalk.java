@@ -19,6 +19,7 @@ import io.distfs.rules.row.Records;
 import io.distfs.rules.row.SegmentCodec;
 import io.distfs.rules.row.SegmentScan;
 import io.distfs.rules.row.Table;
+import io.distfs.rules.row.VisibleRows;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Extent;
@@ -179,12 +180,13 @@ public final class FileWalk {
 
   private boolean stepLive(Records records, StoragePolicies policies, FileRange range) {
     FileRange rest = nextKey == null ? range : range.startingAt(FileRange.Position.ofKey(nextKey));
+    MetaReader visible = VisibleRows.of(records.reader());
     try (MetaReader.Cursor rows =
             records
                 .reader()
                 .scan(Table.INODE, Keys.of(rest.from().inode()), Keys.of(rest.to().inode() + 1));
-        InodeRows extents = new InodeRows(records.reader(), Table.EXTENT, rest.to().key());
-        InodeRows inline = new InodeRows(records.reader(), Table.INLINE, rest.to().key())) {
+        InodeRows extents = new InodeRows(visible, Table.EXTENT, rest.to().key());
+        InodeRows inline = new InodeRows(visible, Table.INLINE, rest.to().key())) {
       while (rows.next()) {
         Inode inode = InodeCodec.decode(new InodeId(Keys.numberAt(rows.key(), 0)), rows.value());
         nextKey = rest.within(inode.id).from().key();

@@ -11,6 +11,7 @@ import io.distfs.rules.row.SegmentCodec;
 import io.distfs.rules.row.Table;
 import io.distfs.rules.row.TrashRecord;
 import io.distfs.rules.row.TrashState;
+import io.distfs.rules.row.VisibleRows;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.fs.Location;
 import io.distfs.shared.id.BlockId;
@@ -93,7 +94,8 @@ public final class TrashSurvey {
     long freed = 0;
     int read = 0;
     try (MetaReader.Cursor rows =
-        records.reader().scan(Table.EXTENT, Keys.of(file.id), Keys.after(file.id))) {
+        VisibleRows.of(records.reader())
+            .scan(Table.EXTENT, Keys.of(file.id), Keys.after(file.id))) {
       for (; read < EXTENTS_MAX && rows.next(); read++) {
         Extent extent =
             SegmentCodec.decodeExtent(Keys.numberAt(rows.key(), Long.BYTES), rows.value());

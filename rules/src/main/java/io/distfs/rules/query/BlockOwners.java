@@ -8,6 +8,7 @@ import io.distfs.rules.row.MetaReader;
 import io.distfs.rules.row.Records;
 import io.distfs.rules.row.ReferenceTable;
 import io.distfs.rules.row.Table;
+import io.distfs.rules.row.VisibleRows;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
@@ -63,6 +64,9 @@ public final class BlockOwners {
       throw new CorruptStateException(
           "the reference index has %s key %s, which does not exist"
               .formatted(table, Keys.hex(key)));
+    }
+    if (table == Table.EXTENT && VisibleRows.of(reader).get(table, key) == null) {
+      return true;
     }
     InodeId file =
         table == Table.HISTORY ? HistoryExtents.file(containment, key, row) : new InodeId(id);

@@ -11,6 +11,7 @@ import io.distfs.rules.row.SegmentCodec;
 import io.distfs.rules.row.SegmentScan;
 import io.distfs.rules.row.ServerStates;
 import io.distfs.rules.row.Table;
+import io.distfs.rules.row.VisibleRows;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.Extent;
@@ -123,7 +124,8 @@ final class FileMapReader {
     Inode inode = records.require(id).requireRegular();
     List<Segment> segments = new ArrayList<>();
     try (MetaReader.Cursor rows =
-        records.reader().scan(Table.INLINE, Keys.of(id.value(), 0), Keys.after(id))) {
+        VisibleRows.of(records.reader())
+            .scan(Table.INLINE, Keys.of(id.value(), 0), Keys.after(id))) {
       while (segments.size() < FileMap.SEGMENTS_MAX && rows.next()) {
         segments.add(SegmentCodec.decodeInline(SegmentScan.lastByte(rows.key()), rows.value()));
       }

@@ -2,6 +2,7 @@ package io.distfs.rules.query;
 
 import io.distfs.rules.row.BlockRecord;
 import io.distfs.rules.row.BlockRow;
+import io.distfs.rules.row.DeferredCut;
 import io.distfs.rules.row.Dentry;
 import io.distfs.rules.row.Grants;
 import io.distfs.rules.row.Keys;
@@ -118,6 +119,11 @@ public final class StateFacts {
    */
   public long orphansReportedByAll() {
     return SessionState.orphansReportedByAll(records.reader(), orphanSequence());
+  }
+
+  /** Whether rows that were cut out of files remain to be deleted. */
+  public boolean hasDeferredCuts() {
+    return DeferredCut.count(records.reader()) > 0;
   }
 
   /** The orphans with greater sequences, in order. */

@@ -13,6 +13,7 @@ import io.distfs.rules.row.Records;
 import io.distfs.rules.row.ReferenceTable;
 import io.distfs.rules.row.SegmentCodec;
 import io.distfs.rules.row.Table;
+import io.distfs.rules.row.VisibleRows;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.Extent;
@@ -52,7 +53,7 @@ public final class StoredExtents implements ExtentTable {
   @Override
   public void forEach(Inodes inodes, BiConsumer<InodeId, Extent> visitor) {
     try (MetaReader.Cursor cursor =
-        records.reader().scan(Table.EXTENT, Keys.of(inodes.from()), Keys.of(inodes.to()))) {
+        visible().scan(Table.EXTENT, Keys.of(inodes.from()), Keys.of(inodes.to()))) {
       for (long rows = 0; cursor.next(); rows++) {
         if (rows % ROWS_PER_CHECK == 0) {
           check.run();
@@ -66,7 +67,7 @@ public final class StoredExtents implements ExtentTable {
   /** Visits the live extents that begin in a range, in order, until the visitor returns false. */
   public void visit(FileRange range, BiPredicate<InodeId, Extent> visitor) {
     try (MetaReader.Cursor rows =
-        records.reader().scan(Table.EXTENT, range.from().key(), Keys.of(range.to().inode() + 1))) {
+        visible().scan(Table.EXTENT, range.from().key(), Keys.of(range.to().inode() + 1))) {
       boolean goesOn = true;
       while (goesOn && rows.next()) {
         byte[] key = rows.key();
@@ -167,7 +168,7 @@ public final class StoredExtents implements ExtentTable {
 
   /** The first extents whose last byte lies in the file range of another. */
   public List<Extent> endingIn(InodeId inode, Extent range, int countMax) {
-    byte[] unchanged = records.reader().get(Table.EXTENT, Keys.segment(inode, range));
+    byte[] unchanged = visible().get(Table.EXTENT, Keys.segment(inode, range));
     if (countMax > 0
         && unchanged != null
         && Arrays.equals(Birth.stamp(0, unchanged), SegmentCodec.encodeExtent(range))) {
@@ -175,8 +176,7 @@ public final class StoredExtents implements ExtentTable {
     }
     List<Extent> found = new ArrayList<>();
     try (MetaReader.Cursor cursor =
-        records
-            .reader()
+        visible()
             .scan(
                 Table.EXTENT,
                 Keys.of(inode.value(), range.offset()),
@@ -186,6 +186,10 @@ public final class StoredExtents implements ExtentTable {
       }
     }
     return found;
+  }
+
+  private MetaReader visible() {
+    return VisibleRows.of(records.reader());
   }
 
   /** Whether an extent lies inside another and maps to the same bytes of the same block. */

@@ -65,6 +65,7 @@ public final class Keys {
   public static final int META_WALK_TAG = 60;
   public static final int META_REFERENCE_BACKFILL_TAG = 61;
   public static final int META_SPARSE_TAG = 62;
+  public static final int META_CUT_TAG = 63;
 
   public static final int META_SAVINGS_TAG = 20;
   public static final int META_SCOPES_TAG = 21;

@@ -59,16 +59,13 @@ public final class Limits {
   public static final int SEGMENTS_PER_COMMAND_MAX = 1024;
 
   /**
-   * Segments and reservations one command cuts at most; beyond it E2BIG, and the client does it in
-   * several. All changes of a log entry are in memory until they are written, on every server, and
-   * an entry that has no room there would end each of them at every start.
+   * Segments and reservations one command cuts at most; the rest is a {@link DeferredCut}, or below
+   * level 17 E2BIG. All changes of a log entry are in memory until they are written, on every
+   * server, and an entry that has no room there would end each of them at every start.
    */
   public static final int CUTS_PER_COMMAND_MAX = Footprint.Cost.CUTS_MAX;
 
-  /**
-   * Of the truncations in one entry together. Beyond it one that cuts much is refused as well, and
-   * comes again in smaller steps.
-   */
+  /** Of the commands in one entry together; below level 17, of its truncations. */
   public static final int CUTS_PER_ENTRY_MAX = 4 * CUTS_PER_COMMAND_MAX;
 
   /**

@@ -42,7 +42,8 @@ public final class ReservationTable {
   }
 
   public static MetaReader.Cursor scan(MetaReader reader, InodeId inode, long from) {
-    return reader.scan(Table.RESERVED, Keys.of(inode.value(), from), Keys.after(inode));
+    return VisibleRows.of(reader)
+        .scan(Table.RESERVED, Keys.of(inode.value(), from), Keys.after(inode));
   }
 
   public static void put(MetaTransaction transaction, Inode inode, ByteRange range) {

@@ -42,7 +42,8 @@ public final class SegmentScan implements AutoCloseable {
         : EnumSet.of(Table.EXTENT, Table.INLINE);
   }
 
-  private SegmentScan(MetaReader reader, InodeId inode, long from, long to, Set<Table> tables) {
+  private SegmentScan(MetaReader state, InodeId inode, long from, long to, Set<Table> tables) {
+    MetaReader reader = VisibleRows.of(state);
     byte[] first = Keys.of(inode.value(), from);
     // A key holds the segment's last byte. Behind there may be millions of removed ones to pass.
     boolean toEnd = to > Long.MAX_VALUE - Extent.BLOCK_BYTES_MAX;

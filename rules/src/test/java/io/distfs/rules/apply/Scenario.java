@@ -6,6 +6,7 @@ import io.distfs.rules.check.Verifier;
 import io.distfs.rules.query.NamespaceReader;
 import io.distfs.rules.query.Space;
 import io.distfs.rules.row.InMemoryMetaStore;
+import io.distfs.rules.row.Level;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.fs.Attributes;
@@ -59,7 +60,12 @@ public final class Scenario {
 
   /** A fresh filesystem of three servers. */
   public Scenario() {
-    Genesis.format(store, Clusters.ofThree());
+    this(Level.FIRST);
+  }
+
+  /** The same at a feature level. */
+  public Scenario(int level) {
+    Genesis.format(store, Clusters.ofThree(), level);
     namespace = new Namespace(store);
     session = open(1);
     nextInode = granted(ok(new Mutation.GrantInodes(GRANT)));

@@ -24,9 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the leader proposes by itself: frees orphans nobody holds, and drops the records of blocks
- * that servers have deleted. The next round waits until what the last one proposed is decided. Each
- * method is for one thread.
+ * What the leader proposes by itself: frees deferred cuts and orphans nobody holds, and drops the
+ * records of blocks that servers have deleted. The next round waits until what the last one
+ * proposed is decided. Each method is for one thread.
  */
 public final class LeaderDuties {
   /** Segments freed by one command: some milliseconds of work. */
@@ -122,9 +122,10 @@ public final class LeaderDuties {
   }
 
   private void collectOrphans(StateFacts facts, MetadataState.ToFree toFree) {
-    if (toFree.index() != barrenIndex
-        && toFree.orphan() > 0
-        && toFree.orphan() <= facts.orphansReportedByAll()) {
+    if (facts.hasDeferredCuts()
+        || (toFree.index() != barrenIndex
+            && toFree.orphan() > 0
+            && toFree.orphan() <= facts.orphansReportedByAll())) {
       collect();
     } else {
       barrenIndex = toFree.index();

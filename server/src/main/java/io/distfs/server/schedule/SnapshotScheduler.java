@@ -187,6 +187,7 @@ public final class SnapshotScheduler implements Task {
       case EMLINK ->
           throw new FsException(
               errno, "the filesystem has " + SnapshotInfo.COUNT_MAX + " snapshots; delete some");
+      case EAGAIN -> throw new FsException(errno, "a large truncation is still being freed");
       case EBUSY ->
           throw new FsException(errno, "hard links are still being indexed after the upgrade");
       default -> throw new FsException(errno, "refused with " + errno);

@@ -406,8 +406,8 @@ public sealed interface Mutation {
   record ExpireSession(SessionId expired) implements Mutation {}
 
   /**
-   * Frees orphans no session holds, at most so many segments' worth; by the leader. Outcome {@link
-   * Result.Collected}.
+   * Frees the rows of deferred cuts, or else orphans no session holds, at most so many segments'
+   * worth; by the leader. Outcome {@link Result.Collected}.
    */
   record CollectOrphans(int segmentsMax) implements Mutation {}
 
