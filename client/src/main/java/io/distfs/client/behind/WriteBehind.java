@@ -185,9 +185,14 @@ public final class WriteBehind {
    * goes. The step must not wait for a server or for the kernel.
    */
   public boolean atomically(BooleanSupplier step) {
+    return computeAtomically(step::getAsBoolean);
+  }
+
+  /** As {@link #atomically} for any result. */
+  public <T> T computeAtomically(Supplier<T> step) {
     lock.lock();
     try {
-      return step.getAsBoolean();
+      return step.get();
     } finally {
       lock.unlock();
     }

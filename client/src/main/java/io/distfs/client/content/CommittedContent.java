@@ -3,11 +3,11 @@ package io.distfs.client.content;
 import io.distfs.client.access.AccessTimes;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.BlockInfo;
-import io.distfs.shared.fs.Extent;
 import io.distfs.shared.fs.FileMap;
 import io.distfs.shared.fs.InlineSegment;
 import io.distfs.shared.fs.Segment;
 import io.distfs.shared.fs.Timestamp;
+import io.distfs.shared.fs.Versions;
 import io.distfs.shared.id.BlockId;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -27,6 +27,15 @@ public final class CommittedContent {
   private @Nullable SegmentMap map;
   private boolean manyPieces;
 
+  /** Null unless the file may be mapped. */
+  private @Nullable PageOrigins pages;
+
+  /** Whether this client has made all changes of the content between two versions. */
+  @FunctionalInterface
+  public interface OwnChanges {
+    boolean madeAll(long after, long upTo);
+  }
+
   /** Segments of a range, and the blocks they name. */
   public record Placed(List<Segment> segments, List<BlockInfo> blocks) {
     /** Internal: an index of the blocks. */
@@ -34,6 +43,19 @@ public final class CommittedContent {
       Map<BlockId, BlockInfo> index = new HashMap<>();
       blocks.forEach(info -> index.put(info.block(), info));
       return index;
+    }
+
+    /** Internal: the parts of the segments that lie in a range. */
+    public List<Segment> within(Ranges.Range range) {
+      return segments.stream()
+          .filter(each -> each.offset() < range.to() && each.end() > range.from())
+          .map(
+              each ->
+                  SegmentMap.cut(
+                      each,
+                      Math.max(each.offset(), range.from()),
+                      Math.min(each.end(), range.to())))
+          .toList();
     }
   }
 
@@ -46,12 +68,26 @@ public final class CommittedContent {
   }
 
   /** Size as told; 0 if nothing was. */
-  long size() {
+  public long size() {
     return attributes == null ? 0 : attributes.size();
   }
 
   /** Takes attributes unless newer ones are known. */
   public void learned(Attributes newer) {
+    noteChanges(newer, 0);
+    take(newer);
+  }
+
+  /** Tells the page origins of any change beyond so many that this client knows. */
+  private void noteChanges(Attributes newer, int known) {
+    long changes = Versions.changes(newer.content().version()) - Versions.changes(version());
+    if (pages != null && attributes != null && changes > known) {
+      pages.superseded(map, version());
+      map = null;
+    }
+  }
+
+  private void take(Attributes newer) {
     if (attributes == null || !isNewer(attributes, newer)) {
       attributes = newer;
       if (map != null && map.version() < newer.content().version()) {
@@ -97,7 +133,8 @@ public final class CommittedContent {
 
   /** The file is empty as of these attributes: just made, or truncated to nothing. */
   public void empty(Attributes newer) {
-    learned(newer);
+    noteCleared(newer, 0, Long.MAX_VALUE);
+    take(newer);
     long version = newer.content().version();
     if (attributes == null || attributes.content().version() <= version) { // else it was written to
       map = SegmentMap.ofEmpty(version);
@@ -109,14 +146,34 @@ public final class CommittedContent {
     map = null;
   }
 
+  /** As {@link #forgetMap}, and frees what is kept for the kernel's pages too. */
+  public void forgetAllMaps() {
+    map = null;
+    if (pages != null) {
+      pages.forgetMap();
+    }
+  }
+
   /** What was foreseen has not happened: older attributes are the true ones. */
   public void forget() {
+    if (pages != null && attributes != null) {
+      pages.superseded(map, PageOrigins.FOREIGN);
+    }
     attributes = null;
     map = null;
   }
 
   /** A command of this client put these there. */
   public void committed(Attributes newer, List<Segment> segments, List<BlockInfo> blocks) {
+    relocated(newer, segments, blocks);
+    if (pages != null) {
+      pages.written(segments, blocks);
+    }
+  }
+
+  /** As {@link #committed} for bytes that the file had already. */
+  public void relocated(Attributes newer, List<Segment> segments, List<BlockInfo> blocks) {
+    noteChanges(newer, 1);
     SegmentMap next = nextVersion(newer);
     if (next != null) {
       map = null; // asked for anew if this fails: what a map lacks is read as zeros
@@ -124,11 +181,12 @@ public final class CommittedContent {
       map = next;
     }
     forgetIfTooLarge();
-    learned(newer);
+    take(newer);
   }
 
   /** A command of this client cleared a range. */
   public void cleared(Attributes newer, long from, long to) {
+    noteCleared(newer, from, to);
     SegmentMap next = nextVersion(newer);
     if (next != null) {
       map = null; // as above
@@ -136,7 +194,14 @@ public final class CommittedContent {
       map = next;
     }
     forgetIfTooLarge();
-    learned(newer);
+    take(newer);
+  }
+
+  private void noteCleared(Attributes newer, long from, long to) {
+    noteChanges(newer, 1);
+    if (pages != null) {
+      pages.cleared(from, to);
+    }
   }
 
   /** A file that is written all over would have it grow with each commit. */
@@ -148,7 +213,7 @@ public final class CommittedContent {
 
   /** About how much of the heap the map takes. */
   public long heapBytes() {
-    return map == null ? 0 : map.heapBytes();
+    return (map == null ? 0 : map.heapBytes()) + (pages == null ? 0 : pages.heapBytes());
   }
 
   /** First byte of a range of which it is not known where it lies; {@code to} if all is. */
@@ -178,19 +243,65 @@ public final class CommittedContent {
 
   /** What is known of a range. */
   public Placed placed(long from, long to) {
-    List<Segment> segments = new ArrayList<>();
-    List<BlockInfo> blocks = new ArrayList<>();
-    SegmentMap known = map;
-    if (known != null) {
-      for (Segment segment : known.segments(from, to)) {
-        segments.add(segment);
-        BlockInfo info = segment instanceof Extent extent ? known.block(extent.block()) : null;
-        if (info != null) {
-          blocks.add(info);
-        }
-      }
+    return map == null ? new Placed(List.of(), List.of()) : map.placed(from, to);
+  }
+
+  /** The kernel may map the file from now on. */
+  public void trackPages(OwnChanges own) {
+    pages = pages == null ? new PageOrigins(own) : pages;
+  }
+
+  /** The kernel reads this range from the content as it is now. */
+  void read(long from, long to) {
+    if (pages != null) {
+      pages.read(from, to);
     }
-    return new Placed(segments, blocks);
+  }
+
+  /** See {@link PageOrigins#merged}. */
+  public void merged(Ranges.Range range) {
+    if (pages != null) {
+      pages.merged(range);
+    }
+  }
+
+  /** The version of the content; negative if nothing was told. */
+  public long version() {
+    return attributes == null ? PageOrigins.FOREIGN : attributes.content().version();
+  }
+
+  /** See {@link PageEdit#version}. */
+  long versionOfPages(Ranges.Range range) {
+    if (!outdated(range).isEmpty()) {
+      return PageOrigins.FOREIGN;
+    }
+    return attributes == null ? Long.MAX_VALUE : version();
+  }
+
+  /** Where the bytes of a range lay when the kernel read them. */
+  List<PageEdit.Origin> origins(Ranges.Range range) {
+    List<PageEdit.Origin> origins = new ArrayList<>();
+    Ranges old = new Ranges();
+    for (Ranges.Range part : outdated(range)) {
+      origins.add(origin(part, pages == null ? null : pages.former()));
+      old.add(part.from(), part.to());
+    }
+    old.gaps(range.from(), range.to()).forEach(part -> origins.add(origin(part, map)));
+    return origins;
+  }
+
+  private List<Ranges.Range> outdated(Ranges.Range range) {
+    if (pages == null) {
+      return List.of();
+    }
+    pages.settle(version());
+    return pages.outdated(range.from(), range.to());
+  }
+
+  private static PageEdit.Origin origin(Ranges.Range range, @Nullable SegmentMap source) {
+    boolean isKnown = source != null && source.unknownFrom(range.from(), range.to()) == range.to();
+    return new PageEdit.Origin(
+        range, source != null && isKnown ? source.placed(range.from(), range.to()) : null);
   }
 
   /** The segments in a range, if it is known which these are. */

@@ -1,6 +1,7 @@
 package io.distfs.client.content;
 
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Written bytes of one chunk-sized, chunk-aligned part of a file, at the same place in the memory
@@ -11,6 +12,9 @@ final class DirtyChunk {
   final long base;
   final ByteBuffer memory;
   final Ranges ranges = new Ranges();
+
+  /** Null unless the bytes are mapped pages that have to be merged. */
+  @Nullable PageEdit edit;
 
   DirtyChunk(long base, ByteBuffer memory) {
     this.base = base;

@@ -50,6 +50,7 @@ final class DirtyContent {
   private long sinceNanos;
 
   private boolean appending;
+  private boolean editing;
   private long shift;
 
   DirtyContent(InodeId inode, ChunkPool pool) {
@@ -77,14 +78,29 @@ final class DirtyContent {
     return mtime;
   }
 
-  /** Takes all of the source, then takes out what makes whole blocks. */
+  /**
+   * Takes all of the source, then takes out what makes whole blocks.
+   *
+   * @param origin null unless these are mapped pages that have to be merged, which share no batch
+   *     with other writes
+   */
   List<FlushBatch> write(
-      long offset, ByteBuffer source, Deque<ByteBuffer> spare, FileContent.Writing writing) {
+      long offset,
+      ByteBuffer source,
+      Deque<ByteBuffer> spare,
+      FileContent.Writing writing,
+      @Nullable CommittedContent origin) {
     int length = source.remaining();
     // A chunk is never cut, and a command takes so many segments.
     boolean full = buffer.isCrumbled(offset, length, Mutation.SEGMENTS_MAX);
-    List<FlushBatch> batches = begin(false, full, writing);
-    buffer.write(offset, source, spare);
+    List<FlushBatch> batches = begin(false, full || editing != (origin != null), writing);
+    if (origin == null) {
+      buffer.write(offset, source, spare);
+    } else {
+      editing = true;
+      buffer.write(
+          offset, source, spare, (chunk, range, pages) -> edit(chunk, range, pages, origin));
+    }
     for (long from = offset / BLOCK * BLOCK; from < offset + length; from += BLOCK) {
       if (buffer.covers(from, from + BLOCK)) {
         // What lies before it goes first: a crash leaves the beginning of a stream, without holes.
@@ -99,6 +115,19 @@ final class DirtyContent {
       batches.add(take(0, Long.MAX_VALUE));
     }
     return batches;
+  }
+
+  private void edit(
+      DirtyChunk chunk, Ranges.Range range, ByteBuffer pages, CommittedContent origin) {
+    PageEdit edit = chunk.edit == null ? new PageEdit(chunk) : chunk.edit;
+    chunk.edit = edit;
+    ByteBuffer before = ByteBuffer.allocate(pages.remaining());
+    edit.add(range, pages, overlay(range.from(), range.to(), before), before, origin);
+  }
+
+  /** Whether a range may have mapped pages that are not merged yet. */
+  boolean hasEdits(long from, long to) {
+    return (editing && buffer.hasChunk(from, to)) || queue.hasEdits(from, to);
   }
 
   /**
@@ -125,6 +154,7 @@ final class DirtyContent {
   private List<FlushBatch> begin(boolean append, boolean anew, FileContent.Writing writing) {
     List<FlushBatch> batches = appending == append && !anew ? new ArrayList<>() : takeAll();
     appending = append;
+    editing &= !buffer.isEmpty();
     if (buffer.isEmpty()) {
       sinceNanos = writing.nanos();
       shift = 0;

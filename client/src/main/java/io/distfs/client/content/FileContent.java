@@ -221,7 +221,21 @@ public final class FileContent {
     lock.lock();
     try {
       dropIfOver();
-      return ReadPlan.of(dirty, committed, size(), offset, destination);
+      ReadPlan plan = ReadPlan.of(dirty, committed, size(), offset, destination);
+      if (plan != null) {
+        committed.read(offset, offset + Math.min(destination.remaining(), Long.MAX_VALUE - offset));
+      }
+      return plan;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Whether a range may have mapped pages that are not merged yet, and so must not be read. */
+  public boolean hasEdits(long from, long to) {
+    lock.lock();
+    try {
+      return dirty.hasEdits(from, to);
     } finally {
       lock.unlock();
     }
@@ -243,8 +257,23 @@ public final class FileContent {
     }
   }
 
-  /** When and by which session bytes are written. */
-  public record Writing(MetaSession session, Timestamp time, long nanos) {}
+  /** When, by which session and from where bytes are written. */
+  public record Writing(MetaSession session, Timestamp time, long nanos, Source source) {
+    /** Of a write(2). */
+    public Writing(MetaSession session, Timestamp time, long nanos) {
+      this(session, time, nanos, Source.CALL);
+    }
+  }
+
+  /** A write(2) changes each of its bytes; the write-back of mapped pages may not. */
+  public enum Source {
+    CALL,
+
+    /** Pages of a file that no other client can change before they are committed. */
+    LEASED_PAGES,
+
+    SHARED_PAGES
+  }
 
   /**
    * Takes all bytes of the source into the buffer.
@@ -271,7 +300,8 @@ public final class FileContent {
       }
       tellLoss.accept(offset);
       if (offset >= 0) {
-        return dirty.write(offset, source, spare, writing);
+        boolean merges = mustMerge(writing.source, offset, offset + source.remaining());
+        return dirty.write(offset, source, spare, writing, merges ? committed : null);
       }
       if (size() > Long.MAX_VALUE - source.remaining()) {
         throw new FsException(Errno.EFBIG, "append to inode " + inode + " of " + size() + " bytes");
@@ -283,6 +313,16 @@ public final class FileContent {
     } finally {
       lock.unlock();
     }
+  }
+
+  @GuardedBy("lock")
+  private boolean mustMerge(Source source, long from, long to) {
+    return switch (source) {
+      case CALL -> false;
+      case LEASED_PAGES ->
+          committed.versionOfPages(new Ranges.Range(from, to)) < 0 || dirty.hasEdits(from, to);
+      case SHARED_PAGES -> true;
+    };
   }
 
   /** Takes all out of the buffer; it is to be flushed. */

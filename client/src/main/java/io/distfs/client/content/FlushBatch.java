@@ -9,11 +9,14 @@ import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.fs.InlineSegment;
 import io.distfs.shared.fs.Segment;
+import io.distfs.shared.fs.SegmentDigest;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.transport.Payload;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +51,8 @@ public final class FlushBatch {
   /** Where its bytes are, in order, once all are on the servers. */
   volatile List<Stored> stored = List.of();
 
+  private FlushBatch memoryOwner = this;
+  private @Nullable List<Segment> replaced;
   private volatile boolean patient;
 
   volatile boolean refused;
@@ -150,6 +155,63 @@ public final class FlushBatch {
     return written.append;
   }
 
+  /** Whether they are mapped pages that have to be merged. */
+  public boolean hasEdits() {
+    return chunks.getFirst().edit != null;
+  }
+
+  /** For those pages, in order. */
+  public List<PageEdit> edits() {
+    return chunks.stream().map(chunk -> Objects.requireNonNull(chunk.edit)).toList();
+  }
+
+  /**
+   * A batch to commit in place of this one, at its turn. It is in no queue, and needs no release.
+   *
+   * @param size it ends there, and must have a byte before
+   * @param merged other bytes for some {@linkplain PageEdit#ranges ranges}
+   * @param replaced what its ranges must still hold at the commit; null for no condition
+   */
+  public FlushBatch withBytes(
+      long size, Map<Ranges.Range, ByteBuffer> merged, @Nullable List<Segment> replaced) {
+    List<DirtyChunk> copies = new ArrayList<>();
+    for (DirtyChunk chunk : chunks) {
+      List<Ranges.Range> kept = chunk.ranges.within(0, size);
+      if (kept.stream().anyMatch(merged::containsKey)) {
+        var copy = new DirtyChunk(chunk.base, ByteBuffer.allocate(ChunkPool.CHUNK_BYTES));
+        kept.forEach(
+            range -> copy.write(range.from(), merged.getOrDefault(range, chunk.view(range))));
+        copies.add(copy);
+      } else if (!kept.isEmpty()) {
+        var same = new DirtyChunk(chunk.base, chunk.memory);
+        kept.forEach(range -> same.ranges.add(range.from(), range.to()));
+        copies.add(same);
+      }
+    }
+    FlushBatch other = new FlushBatch(copies, written, turn, pool);
+    other.memoryOwner = this;
+    other.patient = patient;
+    other.replaced = replaced;
+    return other;
+  }
+
+  /** Whether the servers have to check what it replaces. */
+  public boolean isConditional() {
+    return replaced != null;
+  }
+
+  /** The condition for a command with these of its segments, or null. */
+  public @Nullable Long replacedBy(List<Segment> segments) {
+    if (replaced == null) {
+      return null;
+    }
+    SegmentDigest digest = new SegmentDigest();
+    for (Segment segment : segments) {
+      replaced.forEach(old -> digest.add(old, segment.offset(), segment.end()));
+    }
+    return digest.value();
+  }
+
   /** Which bytes it has, as if it were not appended. */
   public List<Ranges.Range> ranges() {
     return ranges;
@@ -186,8 +248,8 @@ public final class FlushBatch {
    */
   public Payload payload(int from, int length) {
     ByteBuffer[] part = BlockBuffers.slice(views().toArray(ByteBuffer[]::new), from, length);
-    owners.incrementAndGet();
-    return Payload.of(this::release, part);
+    memoryOwner.owners.incrementAndGet();
+    return Payload.of(memoryOwner::release, part);
   }
 
   /** The bytes that a block holds, which are those from there on. */

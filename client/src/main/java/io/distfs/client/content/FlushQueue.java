@@ -167,6 +167,16 @@ public final class FlushQueue {
     return first;
   }
 
+  /** See {@link DirtyContent#hasEdits}. */
+  boolean hasEdits(long from, long to) {
+    for (FlushBatch batch : batches) {
+      if (batch.hasEdits() && batch.ranges().getFirst().from() < to && batch.end() > from) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Puts in which bytes of the file are here, and may reach the servers. */
   void addRanges(Ranges ranges) {
     for (FlushBatch batch : batches) {

@@ -113,6 +113,38 @@ final class SegmentMap {
     }
   }
 
+  /** These lie there now, whatever was known of their ranges. */
+  void overwrite(List<Segment> written, List<BlockInfo> newBlocks) {
+    committed(written, newBlocks, version);
+    written.forEach(segment -> known.add(segment.offset(), segment.end()));
+  }
+
+  /** Knows of a range exactly what another map does; with null, nothing. */
+  void assign(long from, long to, @Nullable SegmentMap source) {
+    clear(from, to);
+    known.remove(from, to);
+    if (source != null) {
+      for (Ranges.Range range : source.known.within(from, to)) {
+        CommittedContent.Placed placed = source.placed(range.from(), range.to());
+        committed(placed.within(range), placed.blocks(), version);
+        known.add(range.from(), range.to());
+      }
+    }
+  }
+
+  /** What is known of a range. */
+  CommittedContent.Placed placed(long from, long to) {
+    List<Segment> found = segments(from, to);
+    List<BlockInfo> named = new ArrayList<>();
+    for (Segment segment : found) {
+      BlockInfo info = segment instanceof Extent extent ? blocks.get(extent.block()) : null;
+      if (info != null) {
+        named.add(info);
+      }
+    }
+    return new CommittedContent.Placed(found, named);
+  }
+
   /** A commit of this client made a hole; it is the next version. */
   void cleared(long from, long to, long newVersion) {
     clear(from, to);
@@ -185,7 +217,7 @@ final class SegmentMap {
     }
   }
 
-  private static Segment cut(Segment segment, long from, long to) {
+  static Segment cut(Segment segment, long from, long to) {
     int skip = (int) (from - segment.offset());
     int length = (int) (to - from);
     return switch (segment) {

@@ -29,6 +29,16 @@ final class WriteBuffer {
 
   /** Takes all of the source; memory for new parts comes out of the spare chunks. */
   void write(long offset, ByteBuffer source, Deque<ByteBuffer> spare) {
+    write(offset, source, spare, (_, _, _) -> {});
+  }
+
+  /** Sees each part of a write before its chunk takes it. */
+  @FunctionalInterface
+  interface Observer {
+    void writing(DirtyChunk chunk, Ranges.Range range, ByteBuffer bytes);
+  }
+
+  void write(long offset, ByteBuffer source, Deque<ByteBuffer> spare, Observer observer) {
     long at = offset;
     while (source.hasRemaining()) {
       long base = at / CHUNK * CHUNK;
@@ -39,7 +49,9 @@ final class WriteBuffer {
       }
       int take = (int) Math.min(source.remaining(), base + CHUNK - at);
       long before = chunk.ranges.bytes();
-      chunk.write(at, source.slice(source.position(), take));
+      ByteBuffer part = source.slice(source.position(), take);
+      observer.writing(chunk, new Ranges.Range(at, at + take), part);
+      chunk.write(at, part);
       bytes += chunk.ranges.bytes() - before;
       source.position(source.position() + take);
       at += take;
@@ -102,6 +114,12 @@ final class WriteBuffer {
       }
     }
     return true;
+  }
+
+  /** Whether a chunk lies in the range. */
+  boolean hasChunk(long from, long to) {
+    Long first = chunks.ceilingKey(from / CHUNK * CHUNK);
+    return first != null && first < to;
   }
 
   /** Whether bytes lie before the chunk that begins there. */

@@ -71,6 +71,9 @@ final class FileIo {
     if (!destination.hasRemaining()) {
       return 0;
     }
+    if (file.content().hasEdits(offset, offset + destination.remaining())) {
+      file.emptyBuffer();
+    }
     file.refresh(offset);
     if (offset >= file.content().size()) {
       return 0;
@@ -80,7 +83,19 @@ final class FileIo {
 
   int write(
       OpenDescriptor descriptor, long offset, ByteBuffer source, Runnable taken, Runnable check) {
-    int length = source.remaining();
+    return write(descriptor, new Data(offset, source, false), taken, check);
+  }
+
+  int writePages(
+      OpenDescriptor descriptor, long offset, ByteBuffer source, Runnable taken, Runnable check) {
+    return write(descriptor, new Data(offset, source, true), taken, check);
+  }
+
+  private record Data(long offset, ByteBuffer source, boolean arePages) {}
+
+  private int write(OpenDescriptor descriptor, Data data, Runnable taken, Runnable check) {
+    long offset = data.offset();
+    int length = data.source().remaining();
     requireWithinLimit(offset, length);
     OpenInode file = descriptor.file();
 
@@ -95,8 +110,7 @@ final class FileIo {
     try {
       buffer(
           file,
-          offset,
-          source,
+          data,
           from -> {
             check.run();
             descriptor.errors().reportToWrite(() -> from > file.content().size());
@@ -117,7 +131,7 @@ final class FileIo {
     Lock shared = changes.acquire(file.order().readLock());
     try {
       file.noteWriteBack();
-      buffer(file, offset, source, _ -> {});
+      buffer(file, new Data(offset, source, true), _ -> {});
     } finally {
       shared.unlock();
     }
@@ -129,12 +143,12 @@ final class FileIo {
     }
   }
 
-  private static void buffer(
-      OpenInode file, long offset, ByteBuffer source, LongConsumer tellLoss) {
-    long at = offset;
+  private static void buffer(OpenInode file, Data data, LongConsumer tellLoss) {
+    ByteBuffer source = data.source();
+    long at = data.offset();
     while (source.hasRemaining()) {
       int take = Math.min(WRITE_BYTES_MAX, source.remaining());
-      file.write(at, source.slice(source.position(), take), tellLoss);
+      file.write(at, source.slice(source.position(), take), data.arePages(), tellLoss);
       source.position(source.position() + take);
       at = at < 0 ? at : at + take;
     }
@@ -235,7 +249,7 @@ final class FileIo {
     for (OpenInode file : open.all()) {
       long bytes = file.content().ask(CommittedContent::heapBytes);
       if (mapBytes + bytes > MAP_BYTES_MAX) {
-        file.content().told(CommittedContent::forgetMap);
+        file.content().told(CommittedContent::forgetAllMaps);
       } else {
         mapBytes += bytes;
       }

@@ -222,7 +222,7 @@ final class FileReader {
   }
 
   /** Fills in holes and inline data, and returns what has to come from blocks. */
-  private static List<CachedBlocks.Target> layOut(
+  static List<CachedBlocks.Target> layOut(
       Ranges.Range gap, CommittedContent.Placed placed, ByteBuffer part) {
     List<CachedBlocks.Target> targets = new ArrayList<>();
     Map<BlockId, BlockInfo> blocks = placed.blocksById();

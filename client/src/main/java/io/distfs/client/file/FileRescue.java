@@ -13,7 +13,8 @@ import java.util.List;
 /**
  * Decides what becomes of one file's undeliverable batches: which go to the {@link Rescue}, and
  * which are an error of the whole mount. Data that the servers refuse while the file is open is
- * neither, because its writer gets the error, as on NFS. Thread-safe.
+ * neither, because its writer gets the error, as on NFS. Mapped pages that cannot be merged are
+ * rescued. Thread-safe.
  */
 final class FileRescue {
   private final FileParts parts;
@@ -75,7 +76,9 @@ final class FileRescue {
     boolean outlastsOutages = parts.outlastsOutages();
     boolean isOwed =
         outlastsOutages
-            ? sessionEnded || (closedAhead && batch.wasLeased())
+            ? sessionEnded
+                || (closedAhead && batch.wasLeased())
+                || (batch.hasEdits() && !batch.wasRefused())
             : rescue.canSave() && !batch.wasRefused();
     if (!isOwed) {
       return;

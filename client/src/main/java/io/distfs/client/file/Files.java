@@ -113,6 +113,12 @@ public final class Files {
     return io.write(descriptor, offset, source, taken, check);
   }
 
+  /** Internal: the same for {@link io.distfs.client.vfs.Vfs#writePages}. */
+  public int writePages(
+      OpenDescriptor descriptor, long offset, ByteBuffer source, Runnable taken, Runnable check) {
+    return io.writePages(descriptor, offset, source, taken, check);
+  }
+
   /** As {@link io.distfs.client.vfs.Vfs#writeBack}. Earlier losses are left for fsync to report. */
   public void writeBack(OpenDescriptor descriptor, long offset, ByteBuffer source) {
     io.writeBack(descriptor, offset, source);

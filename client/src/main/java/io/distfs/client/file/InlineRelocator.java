@@ -189,7 +189,7 @@ final class InlineRelocator {
       queued.remove(write);
       return false;
     }
-    file.told(known -> known.committed(after, extents, blocks));
+    file.told(known -> known.relocated(after, extents, blocks));
     parts.metadata().ownContents().made(after);
     parts.attributes().learned(after, now);
     return true;

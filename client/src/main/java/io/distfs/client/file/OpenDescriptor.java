@@ -41,6 +41,11 @@ public final class OpenDescriptor {
     }
   }
 
+  /** Internal: see {@link OpenInode#mayBeMapped}. */
+  public void mayBeMapped() {
+    file.mayBeMapped();
+  }
+
   /** Internal: see {@link OpenInode#requireMutable}. */
   public void requireMutable() {
     file.requireMutable();

@@ -32,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -213,9 +214,10 @@ final class OpenInode implements WriteBehind.Gathering {
    * Takes all bytes of the source into the buffer; begins to flush what makes a whole block.
    *
    * @param offset where, or negative for the end of the file
+   * @param arePages whether the kernel writes back mapped pages
    * @param tellLoss as for {@link FileContent#write}
    */
-  void write(long offset, ByteBuffer source, LongConsumer tellLoss) {
+  void write(long offset, ByteBuffer source, boolean arePages, LongConsumer tellLoss) {
     if (offset < 0) {
       awaitReservations(); // which may move the end
     }
@@ -229,10 +231,18 @@ final class OpenInode implements WriteBehind.Gathering {
     Deque<ByteBuffer> spare = new ArrayDeque<>(acquire(chunks));
     try {
       // Not before there is memory: that wait may outlast a session.
-      var writing =
-          new FileContent.Writing(
-              parts.metadata().session(), parts.clock().now(), parts.clock().nanos());
-      List<FlushBatch> full = content.write(offset, source, spare, writing, tellLoss);
+      MetaSession session = parts.metadata().session();
+      Function<FileContent.Source, List<FlushBatch>> buffer =
+          from -> {
+            var writing =
+                new FileContent.Writing(session, parts.clock().now(), parts.clock().nanos(), from);
+            return content.write(offset, source, spare, writing, tellLoss);
+          };
+      // Under the lock that a recall needs to flush, so that it finds pages that count as leased.
+      List<FlushBatch> full =
+          arePages && parts.behind().leases().areRequired()
+              ? parts.behind().computeAtomically(() -> buffer.apply(sourceOfPages()))
+              : buffer.apply(FileContent.Source.CALL);
       try {
         written();
       } finally {
@@ -241,6 +251,22 @@ final class OpenInode implements WriteBehind.Gathering {
     } finally {
       pool.release(List.copyOf(spare));
     }
+  }
+
+  private FileContent.Source sourceOfPages() {
+    return parts.behind().leases().isHeld(inode()) && parts.contents().holds(inode(), askedNanos)
+        ? FileContent.Source.LEASED_PAGES
+        : FileContent.Source.SHARED_PAGES;
+  }
+
+  /** It is open for reading and writing, so the kernel may write back mapped pages. */
+  void mayBeMapped() {
+    content.told(known -> known.trackPages(this::hasMadeAll));
+  }
+
+  /** Whether no other client has changed the content between two versions. */
+  boolean hasMadeAll(long after, long upTo) {
+    return parts.metadata().ownContents().madeAllButPacks(inode(), after, upTo);
   }
 
   private List<ByteBuffer> acquire(int chunks) {
@@ -473,7 +499,7 @@ final class OpenInode implements WriteBehind.Gathering {
     if (parts.behind().leases().has(inode())) {
       batch.noteLeased();
     }
-    if (parts.behind().isUsed() && parts.behind().leases().has(inode())) {
+    if (parts.behind().isUsed() && parts.behind().leases().has(inode()) && !batch.hasEdits()) {
       try {
         if (committer.commitAtOnce(content, batch)) {
           end(batch, null);
@@ -490,7 +516,11 @@ final class OpenInode implements WriteBehind.Gathering {
   private void run(FlushBatch batch) {
     FsException failure = null;
     try {
-      committer.commit(content, batch);
+      if (batch.hasEdits()) {
+        new PageMerge(parts, this, batch, committer).commit();
+      } else {
+        committer.commit(content, batch);
+      }
     } catch (RuntimeException | Error e) {
       failure = failure(e);
     }

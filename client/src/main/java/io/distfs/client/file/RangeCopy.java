@@ -127,7 +127,7 @@ final class RangeCopy {
     int length = reader.read(rest.file, rest.offset, data, null);
     FileIo.requireWithinLimit(to, length);
     long errorsBefore = target.errors().now();
-    target.write(to, data.flip(), _ -> {});
+    target.write(to, data.flip(), false, _ -> {});
     target.emptyBuffer();
     target.publish(errorsBefore);
     return length;

@@ -43,7 +43,7 @@ final class WriteCommands {
     file.flushing(queue -> queue.sending(batches));
     FlushBatch batch = batches.getFirst();
     try {
-      if (!writeBehind(file, batches, segments, blocks)) {
+      if (batch.isConditional() || !writeBehind(file, batches, segments, blocks)) {
         parts.behind().waitFor(List.of(file.inode()), () -> send(file, batch, segments, blocks));
       }
     } catch (FsException e) {
@@ -93,7 +93,8 @@ final class WriteCommands {
     Mutation write =
         batch.isAppend()
             ? new Mutation.AppendData(file.inode(), segments, blocks, file.modifiedAt())
-            : new Mutation.WriteData(file.inode(), segments, blocks, file.modifiedAt());
+            : new Mutation.WriteData(
+                file.inode(), segments, blocks, file.modifiedAt(), batch.replacedBy(segments));
     long asked = parts.clock().nanos();
     switch (await(file, batch, write)) {
       case Result.Changed changed -> put(file, changed.attributes(), segments, blocks, asked);
@@ -117,7 +118,9 @@ final class WriteCommands {
               if (!(result instanceof Result.Changed changed)) {
                 throw unexpected(result);
               }
-              put(file, changed.attributes(), move.segments(), move.blocks(), asked);
+              file.told(
+                  known -> known.relocated(changed.attributes(), move.segments(), move.blocks()));
+              parts.attributes().learned(changed.attributes(), asked);
             });
   }
 

@@ -3,6 +3,7 @@ package io.distfs.client.meta;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.shared.cache.LruMap;
 import io.distfs.shared.fs.Attributes;
+import io.distfs.shared.fs.Versions;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Mutation;
@@ -75,6 +76,12 @@ public final class OwnContents {
     } finally {
       lock.unlock();
     }
+  }
+
+  /** As {@link #madeAll}, where packing counts as no change. False after a negative version. */
+  public boolean madeAllButPacks(InodeId inode, long after, long upTo) {
+    long packs = upTo - Versions.changes(upTo);
+    return after >= 0 && madeAll(inode, packs + Versions.changes(after), upTo);
   }
 
   /** The attributes after a command that counts one version of the content; null after others. */

@@ -241,30 +241,31 @@ public final class AccessLoggedVfs implements Vfs {
 
   @Override
   public int write(OpenFile file, long offset, ByteBuffer source, Runnable taken) {
-    int given = source.remaining();
+    return logWrite(file, offset, source, () -> inner.write(file, offset, source, taken));
+  }
+
+  @Override
+  public int writePages(OpenFile file, long offset, ByteBuffer source, Runnable taken) {
+    return logWrite(file, offset, source, () -> inner.writePages(file, offset, source, taken));
+  }
+
+  private int logWrite(OpenFile file, long offset, ByteBuffer source, Supplier<Integer> write) {
     return log.logged(
-        () -> inner.write(file, offset, source, taken),
-        String::valueOf,
-        "write",
-        file.inode(),
-        offset,
-        given + " bytes");
+        write, String::valueOf, "write", file.inode(), offset, source.remaining() + " bytes");
   }
 
   @Override
   public void writeBack(OpenFile file, long offset, ByteBuffer source) {
     int given = source.remaining();
     int _ =
-        log.logged(
+        logWrite(
+            file,
+            offset,
+            source,
             () -> {
               inner.writeBack(file, offset, source);
               return given;
-            },
-            String::valueOf,
-            "write",
-            file.inode(),
-            offset,
-            given + " bytes");
+            });
   }
 
   @Override

@@ -451,7 +451,12 @@ final class DistfsVfs implements Vfs {
 
   @Override
   public int write(OpenFile file, long offset, ByteBuffer source, Runnable taken) {
-    return opened.write(file, offset, source, taken);
+    return opened.write(file, offset, source, taken, false);
+  }
+
+  @Override
+  public int writePages(OpenFile file, long offset, ByteBuffer source, Runnable taken) {
+    return opened.write(file, offset, source, taken, true);
   }
 
   @Override

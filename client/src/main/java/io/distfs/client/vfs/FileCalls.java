@@ -56,7 +56,7 @@ final class FileCalls {
     }
   }
 
-  int write(Vfs.OpenFile file, long offset, ByteBuffer source, Runnable taken) {
+  int write(Vfs.OpenFile file, long offset, ByteBuffer source, Runnable taken, boolean arePages) {
     OpenHandle handle = sound(file);
     if (offset < 0 && offset != Vfs.AT_END) {
       throw new FsException(Errno.EINVAL, "offset " + offset);
@@ -71,7 +71,10 @@ final class FileCalls {
           Cancellation.check();
           locks.requireNotLost(handle.locking());
         };
-    int written = files.write(handle.descriptor(), offset, source, taken, check);
+    int written =
+        arePages
+            ? files.writePages(handle.descriptor(), offset, source, taken, check)
+            : files.write(handle.descriptor(), offset, source, taken, check);
     CallTrace.transferred(0, written);
     locks.requireNotLost(handle.locking()); // lost meanwhile: the writer is told
     return written;

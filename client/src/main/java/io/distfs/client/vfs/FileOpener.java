@@ -120,6 +120,6 @@ final class FileOpener {
     boolean onlyAppends = OpenFlags.has(inodeFlags, InodeFlags.APPEND_ONLY);
     long number = locks.nextHandle(inode);
     descriptor.recordAs(number);
-    return new OpenHandle(descriptor, number, openFlags, onlyAppends);
+    return OpenHandle.of(descriptor, number, openFlags, onlyAppends);
   }
 }

@@ -7,6 +7,7 @@ final class OpenFlags {
   static final int ACCESS_MODE = 3;
   static final int READ_ONLY = 0;
   static final int WRITE_ONLY = 1;
+  static final int READ_WRITE = 2;
   static final int EXCLUSIVE = 0200;
   static final int TRUNCATE = 01000;
   static final int APPEND = 02000;

@@ -15,6 +15,14 @@ import io.distfs.shared.id.InodeId;
  */
 record OpenHandle(OpenDescriptor descriptor, long number, int openFlags, boolean onlyAppends)
     implements Vfs.OpenFile {
+  /** A new or an inherited open. */
+  static OpenHandle of(OpenDescriptor descriptor, long number, int openFlags, boolean onlyAppends) {
+    if ((openFlags & OpenFlags.ACCESS_MODE) == OpenFlags.READ_WRITE) {
+      descriptor.mayBeMapped();
+    }
+    return new OpenHandle(descriptor, number, openFlags, onlyAppends);
+  }
+
   /** The open as locks know it. */
   Locks.Handle locking() {
     return new Locks.Handle(descriptor, number);

@@ -32,7 +32,7 @@ final class Reopener {
             : new StateRecord.ErrorCursor(open.number(), 0, 0, 0, 0);
     OpenDescriptor descriptor =
         limit.open(() -> files.reopen(open, errors, takeLosses(open.inode(), open.number())));
-    return new OpenHandle(descriptor, open.number(), open.flags(), open.onlyAppends());
+    return OpenHandle.of(descriptor, open.number(), open.flags(), open.onlyAppends());
   }
 
   Vfs.OpenDirectory directory(InodeId inode) {

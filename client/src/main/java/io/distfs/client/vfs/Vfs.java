@@ -216,8 +216,16 @@ public interface Vfs extends AutoCloseable {
   }
 
   /**
-   * Buffers dirty pages of a shared mapping. Unlike {@link #write} it waits only for memory, so it
-   * works during an outage or a recall; {@link #flushWriteBack} must follow. Repeat it after
+   * As {@link #write(OpenFile, long, ByteBuffer, Runnable)} for dirty pages of a shared mapping.
+   * Bytes that equal what was read there do not undo another client's change.
+   */
+  default int writePages(OpenFile file, long offset, ByteBuffer source, Runnable taken) {
+    return write(file, offset, source, taken);
+  }
+
+  /**
+   * Buffers dirty pages of a shared mapping. Unlike {@link #writePages} it waits only for memory,
+   * so it works during an outage or a recall; {@link #flushWriteBack} must follow. Repeat it after
    * ETIMEDOUT.
    */
   default void writeBack(OpenFile file, long offset, ByteBuffer source) {

@@ -9,6 +9,7 @@ import io.distfs.client.content.Ranges.Range;
 import io.distfs.client.vfs.Vfs;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.InodeId;
+import java.nio.ByteBuffer;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,7 +50,7 @@ final class FileWrites {
       int count;
       boolean isWrong = true;
       try (var _ = kernel.locked(request)) {
-        count = store(write);
+        count = store(write, false);
         isWrong = isMisplaced(write, origin);
       } catch (FsException e) {
         afterFailure(write, file);
@@ -96,7 +97,7 @@ final class FileWrites {
 
   private int storePastPages(KernelFiles.Write write, CachedFile file) {
     try {
-      return store(write);
+      return store(write, false);
     } catch (FsException e) {
       afterFailure(write, file);
       throw e;
@@ -110,21 +111,25 @@ final class FileWrites {
     IoRequest request = write.request();
     var origin = new ShortReads.Origin(request.thread(), CachedFile.now());
     try (var _ = kernel.locked(request)) {
-      boolean _ = request.response().transferred(store(write));
+      boolean _ = request.response().transferred(store(write, true));
     }
     if (!vfs.mayKeepContent(request.inode(), origin.receivedNanos())) {
       kernel.dropBriefly(request.inode(), request.offset(), request.end());
     }
   }
 
-  private int store(KernelFiles.Write write) {
+  private int store(KernelFiles.Write write, boolean arePages) {
     IoRequest request = write.request();
     write.preparation().run();
     // The kernel's idea of where the file ends is not asked: another mount may have appended.
     long offset = OpenFlags.has(write.flags(), O_APPEND) ? Vfs.AT_END : request.offset();
     int count;
     try (var underWay = writes.begin(request.inode(), request.offset(), request.length())) {
-      count = vfs.write(request.file(), offset, request.buffer().duplicate(), underWay::close);
+      ByteBuffer bytes = request.buffer().duplicate();
+      count =
+          arePages
+              ? vfs.writePages(request.file(), offset, bytes, underWay::close)
+              : vfs.write(request.file(), offset, bytes, underWay::close);
     }
     if (OpenFlags.has(write.flags(), O_DSYNC)) {
       vfs.sync(request.file(), !OpenFlags.has(write.flags(), O_SYNC_ONLY));

@@ -7,11 +7,13 @@ import io.distfs.rules.row.Limits;
 import io.distfs.rules.row.MovedUploads;
 import io.distfs.rules.row.NamedBlocks;
 import io.distfs.rules.row.Refusal;
+import io.distfs.rules.row.SegmentScan;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.fs.InlineSegment;
 import io.distfs.shared.fs.Segment;
+import io.distfs.shared.fs.SegmentDigest;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
@@ -35,6 +37,9 @@ final class ContentRule {
 
   static Result write(Transition transition, Mutation.WriteData wish) {
     Inode inode = regular(transition, wish.inode());
+    if (wish.replaces() != null) {
+      requireUnchanged(transition, inode, wish.segments(), wish.replaces());
+    }
     replace(transition, inode, wish.segments(), wish.blocks());
     inode.size = Math.max(inode.size, wish.segments().getLast().end());
     Privileges.dropCapability(transition, inode);
@@ -42,6 +47,33 @@ final class ContentRule {
     inode.ctime = changedAt(transition, inode);
     Contents.changed(transition, inode);
     return new Result.Changed(inode.attributes());
+  }
+
+  /** Not EAGAIN, after which a client sends the same write again. */
+  private static void requireUnchanged(
+      Transition transition, Inode inode, List<Segment> ranges, long expected) {
+    Refusal.when(transition.level() < Level.SAFE_DEFAULTS, Errno.EOPNOTSUPP);
+    checkOrder(ranges);
+    Refusal.when(ranges.getLast().end() > inode.size, Errno.EEXIST);
+    SegmentDigest digest = new SegmentDigest();
+    for (Segment range : ranges) {
+      try (SegmentScan scan =
+          new SegmentScan(transition.transaction(), inode, range.offset(), range.end())) {
+        for (Segment old = scan.next(); old != null; old = scan.next()) {
+          digest.add(withoutAlias(transition, old), range.offset(), range.end());
+        }
+      }
+    }
+    Refusal.when(digest.value() != expected, Errno.EEXIST);
+  }
+
+  /** As a file map shows it. */
+  private static Segment withoutAlias(Transition transition, Segment segment) {
+    if (segment instanceof Extent extent) {
+      BlockId original = transition.records().referenced(extent.block()).info().block();
+      return new Extent(extent.offset(), extent.length(), original, extent.blockOffset());
+    }
+    return segment;
   }
 
   /** Puts data where the file ends now: what several sessions append never overlaps. */

@@ -19,6 +19,7 @@ import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.FileMap;
 import io.distfs.shared.fs.InlineSegment;
 import io.distfs.shared.fs.Segment;
+import io.distfs.shared.fs.SegmentDigest;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
@@ -170,6 +171,35 @@ class ContentRulesTest {
     assertThat(scenario.together(truncations).stream().map(Outcome::errno))
         .containsExactly(Errno.OK, Errno.OK, Errno.OK, Errno.OK, Errno.E2BIG, Errno.OK);
     scenario.ok(truncations.get(4));
+  }
+
+  @Test
+  void conditionalWriteChecksOnlyItsOwnRanges() {
+    BlockInfo block = scenario.writeBlock(file, 0, 100);
+    SegmentDigest digest = new SegmentDigest();
+    digest.add(Scenario.extent(0, 15, block, 0), 10, 20);
+    digest.add(Scenario.extent(15, 85, block, 15), 10, 20);
+    var write =
+        new Mutation.WriteData(
+            file, List.of(Scenario.inline(10, 10, 1)), List.of(), WRITTEN, digest.value());
+    scenario.refused(Errno.EOPNOTSUPP, write);
+    scenario.system(new Mutation.RaiseLevel(Level.SAFE_DEFAULTS));
+
+    scenario.writeBlock(file, 20, 10);
+    scenario.ok(write);
+    scenario.refused(Errno.EEXIST, write);
+  }
+
+  @Test
+  void conditionalWriteNeverExtendsTheFile() {
+    scenario.system(new Mutation.RaiseLevel(Level.SAFE_DEFAULTS));
+    long hole = new SegmentDigest().value();
+    var write =
+        new Mutation.WriteData(file, List.of(Scenario.inline(0, 10, 1)), List.of(), WRITTEN, hole);
+    scenario.ok(scenario.change(file, AttributeChange.ofSize(9)));
+    scenario.refused(Errno.EEXIST, write);
+    scenario.ok(scenario.change(file, AttributeChange.ofSize(10)));
+    scenario.ok(write);
   }
 
   @Test

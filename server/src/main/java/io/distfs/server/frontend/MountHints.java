@@ -60,6 +60,9 @@ final class MountHints {
         hints.add(LeasedKeepAlive.Hint.FILE_LIMITS);
       }
     }
+    if (Level.of(snapshot) >= Level.SAFE_DEFAULTS) {
+      hints.add(LeasedKeepAlive.Hint.SAFE_DEFAULTS);
+    }
     return hints;
   }
 }

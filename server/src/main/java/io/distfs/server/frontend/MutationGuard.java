@@ -69,6 +69,7 @@ final class MutationGuard {
   /** Older servers cannot decode these fields of mutations that they know. */
   private static int levelOfFields(Mutation mutation) {
     return switch (mutation) {
+      case Mutation.WriteData write when write.replaces() != null -> FeatureLevel.SAFE_DEFAULTS;
       case Mutation.WriteData write -> levelOf(write.blocks());
       case Mutation.AppendData append -> levelOf(append.blocks());
       case Mutation.RelocateData move -> levelOf(move.blocks());

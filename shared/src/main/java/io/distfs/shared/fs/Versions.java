@@ -10,6 +10,11 @@ public final class Versions {
 
   private Versions() {}
 
+  /** How many changes by users a version counts. */
+  public static long changes(long version) {
+    return version % PACK_STEP;
+  }
+
   /** Whether nothing but packing lies between two versions of one inode. */
   public static boolean areEquivalent(long one, long other) {
     return (one - other) % PACK_STEP == 0;

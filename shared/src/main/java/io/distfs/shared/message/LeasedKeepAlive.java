@@ -41,7 +41,10 @@ public record LeasedKeepAlive(
     /** Some quota is set. */
     QUOTAS,
     /** Some quota limits files, and the servers know {@link SessionMode#BOUNDED_CREATES}. */
-    FILE_LIMITS
+    FILE_LIMITS,
+
+    /** Feature level 17 is enabled: writes may carry a condition. */
+    SAFE_DEFAULTS
   }
 
   /**

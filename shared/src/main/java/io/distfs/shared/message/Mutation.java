@@ -258,12 +258,25 @@ public sealed interface Mutation {
    * @param blocks the new blocks that segments name, each once; ids out of the session's open
    *     grants. A block already in the table is not listed again.
    * @param mtime time of the last write(2) in it, by the client's clock
+   * @param replaces null, or from feature level 17 a condition: EEXIST unless the ranges lie within
+   *     the file, and what they hold has this {@link io.distfs.shared.fs.SegmentDigest}
    */
-  record WriteData(InodeId inode, List<Segment> segments, List<BlockInfo> blocks, Timestamp mtime)
+  record WriteData(
+      InodeId inode,
+      List<Segment> segments,
+      List<BlockInfo> blocks,
+      Timestamp mtime,
+      @Nullable Long replaces)
       implements Mutation {
     public WriteData {
       segments = List.copyOf(segments);
       blocks = List.copyOf(blocks);
+    }
+
+    /** Without a condition. */
+    public WriteData(
+        InodeId inode, List<Segment> segments, List<BlockInfo> blocks, Timestamp mtime) {
+      this(inode, segments, blocks, mtime, null);
     }
   }
 

@@ -71,14 +71,18 @@ final class InodeMutationCodec {
     SegmentCodec.writeAll(writer, write.segments(), Mutation.SEGMENTS_MAX);
     BlockInfoCodec.writeAll(writer, write.blocks(), Mutation.SEGMENTS_MAX);
     TimestampCodec.write(writer, write.mtime());
+    if (write.replaces() != null) {
+      writer.i64(write.replaces());
+    }
   }
 
-  static Mutation.WriteData readWriteData(WireReader reader) {
+  static Mutation.WriteData readWriteData(WireReader reader, boolean isConditional) {
     return new Mutation.WriteData(
         IdCodec.readInode(reader),
         SegmentCodec.readAll(reader, Mutation.SEGMENTS_MAX),
         BlockInfoCodec.readAll(reader, Mutation.SEGMENTS_MAX),
-        TimestampCodec.read(reader));
+        TimestampCodec.read(reader),
+        isConditional ? reader.i64() : null);
   }
 
   static void write(WireWriter writer, Mutation.RelocateData relocate) {

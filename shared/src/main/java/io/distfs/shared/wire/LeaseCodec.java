@@ -40,9 +40,14 @@ public final class LeaseCodec {
   /** Tags of empty fields in a reply. */
   private static final Map<LeasedKeepAlive.Hint, Integer> HINTS =
       Map.of(
-          LeasedKeepAlive.Hint.RESILIENCE, 4,
-          LeasedKeepAlive.Hint.QUOTAS, 5,
-          LeasedKeepAlive.Hint.FILE_LIMITS, 6);
+          LeasedKeepAlive.Hint.RESILIENCE,
+          4,
+          LeasedKeepAlive.Hint.QUOTAS,
+          5,
+          LeasedKeepAlive.Hint.FILE_LIMITS,
+          6,
+          LeasedKeepAlive.Hint.SAFE_DEFAULTS,
+          7);
 
   private LeaseCodec() {}
 

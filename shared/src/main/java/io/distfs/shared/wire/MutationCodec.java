@@ -75,6 +75,7 @@ public final class MutationCodec {
   private static final int STORAGE = 81;
   private static final int SAVE_WALK = 90;
   private static final int INDEX_REFERENCES = 91;
+  private static final int WRITE_DATA_IF_UNCHANGED = 92;
   private static final int COPY_NODES = 72;
   private static final int COPY_ATTRIBUTES = 73;
   private static final int UNLINK_IN_RUN = 74;
@@ -192,7 +193,8 @@ public final class MutationCodec {
       case SET_ATTRIBUTES -> InodeMutationCodec.readSetAttributes(reader);
       case SET_XATTR -> InodeMutationCodec.readSetXattr(reader);
       case REMOVE_XATTR -> InodeMutationCodec.readRemoveXattr(reader);
-      case WRITE_DATA -> InodeMutationCodec.readWriteData(reader);
+      case WRITE_DATA -> InodeMutationCodec.readWriteData(reader, false);
+      case WRITE_DATA_IF_UNCHANGED -> InodeMutationCodec.readWriteData(reader, true);
       case APPEND_DATA -> DataMutationCodec.readAppendData(reader);
       case ALLOCATE -> DataMutationCodec.readAllocate(reader);
       case CLONE_RANGE -> DataMutationCodec.readCloneRange(reader);
@@ -271,7 +273,8 @@ public final class MutationCodec {
       case Mutation.SetAttributes _ -> SET_ATTRIBUTES;
       case Mutation.SetXattr _ -> SET_XATTR;
       case Mutation.RemoveXattr _ -> REMOVE_XATTR;
-      case Mutation.WriteData _ -> WRITE_DATA;
+      case Mutation.WriteData write ->
+          write.replaces() == null ? WRITE_DATA : WRITE_DATA_IF_UNCHANGED;
       case Mutation.AppendData _ -> APPEND_DATA;
       case Mutation.Allocate _ -> ALLOCATE;
       case Mutation.CloneRange _ -> CLONE_RANGE;

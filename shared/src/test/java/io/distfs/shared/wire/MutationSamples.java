@@ -149,6 +149,9 @@ public final class MutationSamples {
     all.put(
         "write-data",
         new Mutation.WriteData(FILE_ID, List.of(INLINE, EXTENT), List.of(INFO), NEW_YEAR));
+    all.put(
+        "write-data-if-unchanged",
+        new Mutation.WriteData(FILE_ID, List.of(INLINE), List.of(), NEW_YEAR, 0x0102030405060708L));
     all.put("append-data", new Mutation.AppendData(FILE_ID, List.of(INLINE), List.of(), NEW_YEAR));
     all.put("allocate", new Mutation.Allocate(FILE_ID, 17, 4096, 65_536, 1L << 30, NEW_YEAR));
     all.put(

@@ -18,6 +18,9 @@ enum Operation {
   SENDFILE(4),
   READ_KEPT_MAPPING(5),
   READ_NEW_MAPPING(4),
+
+  /** All mounts take part. */
+  MAPPED_WRITES(4),
   /** A write under a full quota. It counts only if it is refused, wholly or in part. */
   REFUSED_WRITE(8),
   REOPEN(2);
@@ -42,6 +45,7 @@ enum Operation {
           PUNCH_HOLE,
           ZERO_RANGE,
           COPY_FILE_RANGE,
+          MAPPED_WRITES,
           REFUSED_WRITE ->
           true;
       case READ, SENDFILE, READ_KEPT_MAPPING, READ_NEW_MAPPING, REOPEN -> false;

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 
 /**
  * The operations of one seed, on new files. One thread makes all calls, so no two overlap and each
@@ -135,6 +136,10 @@ final class Round implements AutoCloseable {
       case SENDFILE -> always(() -> reads.sendfile(sendfileTarget));
       case READ_KEPT_MAPPING -> reads.readKeptMapping();
       case READ_NEW_MAPPING -> always(reads::readNewMapping);
+      case MAPPED_WRITES ->
+          new MappedWrites(
+                  file, IntStream.range(0, mountCount).mapToObj(file::openOn).toList(), random)
+              .perform();
       case REFUSED_WRITE -> file.kind().hasQuota() && changes.writeUnderFullQuota(ballast);
       case REOPEN -> always(changes::closeSome);
     };
