@@ -40,39 +40,40 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <distfs.root>${maven.multiModuleProjectDirectory}</distfs.root>
 
-    <asm.version>9.8</asm.version>
+    <asm.version>9.11.1</asm.version>
     <netty.version>4.2.22.Final</netty.version>
     <prometheus.version>1.10.0</prometheus.version>
-    <jackson.version>2.22.4</jackson.version>
+    <jackson.version>3.3.1</jackson.version>
     <jnr-fuse.version>0.5.8</jnr-fuse.version>
-    <jnr-ffi.version>2.2.19</jnr-ffi.version>
+    <jnr-ffi.version>2.3.7</jnr-ffi.version>
     <jraft.version>1.4.1</jraft.version>
     <rocksdb.version>11.14.0</rocksdb.version>
     <!-- JRaft's generated messages fail on protobuf 4 with NoSuchMethodError. -->
     <protobuf.version>3.25.9</protobuf.version>
-    <disruptor.version>3.4.4</disruptor.version>
+    <disruptor.version>4.0.0</disruptor.version>
     <jctools.version>4.0.7</jctools.version>
     <metrics.version>4.2.40</metrics.version>
-    <commons-io.version>2.20.0</commons-io.version>
-    <commons-lang3.version>3.19.0</commons-lang3.version>
+    <commons-io.version>2.22.0</commons-io.version>
+    <commons-lang3.version>3.22.0</commons-lang3.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.5.38</logback.version>
-    <aircompressor.version>3.17</aircompressor.version>
-    <roaringbitmap.version>1.8.0</roaringbitmap.version>
+    <logback.version>1.6.10</logback.version>
+    <aircompressor.version>3.18</aircompressor.version>
+    <roaringbitmap.version>2.0.0</roaringbitmap.version>
     <!-- Its erasure coder is no public API: ErasureCoderTest has the shards that must not change. -->
     <hadoop.version>3.5.0</hadoop.version>
-    <aws-sdk.version>2.59.7</aws-sdk.version>
-    <grpc.version>1.85.1</grpc.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
+    <grpc.version>1.86.0</grpc.version>
     <picocli.version>4.7.7</picocli.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <error-prone.version>2.52.0</error-prone.version>
-    <nullaway.version>0.14.3</nullaway.version>
-    <junit.version>5.14.5</junit.version>
+    <error-prone.version>2.54.0</error-prone.version>
+    <nullaway.version>0.14.4</nullaway.version>
+    <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
-    <lucene.version>10.3.2</lucene.version>
-    <archunit.version>1.4.2</archunit.version>
-    <google-java-format.version>1.36.1</google-java-format.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <lucene.version>10.6.1</lucene.version>
+    <archunit.version>1.5.1</archunit.version>
+    <!-- Version 2 lays out lambdas differently, and would rewrite a sixth of the files. -->
+    <google-java-format.version>1.37.0</google-java-format.version>
 
     <!-- `-Dtest=Foo` reaches every module of the reactor; most of them do not have that test. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
@@ -122,7 +123,7 @@
         <scope>import</scope>
       </dependency>
       <dependency>
-        <groupId>com.fasterxml.jackson</groupId>
+        <groupId>tools.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
         <version>${jackson.version}</version>
         <type>pom</type>
@@ -401,7 +402,7 @@
       </dependency>
       <dependency>
         <groupId>com.tngtech.archunit</groupId>
-        <artifactId>archunit-junit5</artifactId>
+        <artifactId>archunit-junit6</artifactId>
         <version>${archunit.version}</version>
       </dependency>
     </dependencies>
@@ -449,32 +450,32 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.4.0</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-site-plugin</artifactId>
-          <version>3.21.0</version>
+          <version>3.22.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.9.0</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.5.0</version>
+          <version>3.5.1</version>
           <configuration>
             <archive>
               <manifest>
@@ -487,7 +488,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.14.1</version>
+          <version>3.16.0</version>
           <configuration>
             <!--
               In Maven's JVM, where each module finds the compiler warmed up by those before it. The build
@@ -506,7 +507,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.5.6</version>
+          <version>3.7.0</version>
           <configuration>
             <argLine>${distfs.testJvm} -Dio.netty.leakDetection.level=paranoid</argLine>
             <excludedGroups>${distfs.excludedTags}</excludedGroups>
@@ -527,7 +528,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.5.6</version>
+          <version>3.7.0</version>
           <configuration>
             <argLine>${distfs.testJvm}</argLine>
             <excludedGroups>${distfs.excludedTags}</excludedGroups>
@@ -547,17 +548,17 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>license-maven-plugin</artifactId>
-          <version>2.7.1</version>
+          <version>2.11.0</version>
         </plugin>
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <version>3.10.3</version>
+          <version>5.1.14</version>
         </plugin>
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
           <configuration>
             <java>
               <googleJavaFormat>
@@ -575,7 +576,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
-        <version>1.8.0</version>
+        <version>1.10.2</version>
         <configuration>
           <flattenMode>resolveCiFriendliesOnly</flattenMode>
           <updatePomFile>true</updatePomFile>
@@ -594,7 +595,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.2.0</version>
+        <version>3.3.0</version>
         <executions>
           <execution>
             <id>jdk-25</id>
@@ -610,7 +611,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.2</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>dependencies</id>
@@ -620,6 +621,10 @@
             </goals>
             <configuration>
               <rules>
+                <requireMavenVersion>
+                  <version>[3.10,)</version>
+                  <message>The build needs Maven 3.10 or newer. ./quickstart and ./run-tests download it.</message>
+                </requireMavenVersion>
                 <dependencyConvergence/>
                 <bannedDependencies>
                   <excludes>

@@ -79,10 +79,7 @@ install_conda_jdk() { # PROGRAM FILES WORK
 install_adoptium_jdk() { # FILES WORK
   local api=${DISTFS_ADOPTIUM_URL:-https://api.adoptium.net} archive=$2/jdk.tar.gz url wanted actual
   api=${api%/}/v3/binary/latest/$DISTFS_JAVA_MIN/ga/linux/${HOSTTYPE/x86_64/x64}/jdk/hotspot/normal/eclipse
-  if ! command -v curl >/dev/null; then
-    require_apt curl
-    install_packages curl ca-certificates
-  fi
+  ensure_curl
   say "Fetching Eclipse Temurin $DISTFS_JAVA_MIN (300 MiB on disk) from $api into $1"
   url=$(download "$api" /dev/null --silent --write-out '%{redirect_url}') || jdk_failed "the request for $api failed"
   [[ $url == https://* || $url == "${api%%:*}"://* ]] ||

@@ -6,6 +6,8 @@
 source "$root/bin/lib/java.bash"
 # shellcheck source=scripts/jdk.bash
 source "$root/scripts/jdk.bash"
+# shellcheck source=scripts/maven.bash
+source "$root/scripts/maven.bash"
 
 say() { printf '%s\n' "$*"; }
 
@@ -124,18 +126,10 @@ ensure_jdk() {
   export JAVA_HOME=$home
 }
 
-# Call ensure_jdk first: Debian's Maven brings an older Java along, and runs on that without JAVA_HOME.
-ensure_maven() {
-  if ! command -v mvn >/dev/null; then
-    require_apt "Maven (mvn)"
-    install_packages maven
-  fi
-  # A fetched JDK has its own certificate authorities, without those that the site added for its proxy or
-  # mirror. Debian keeps the system's list in this file.
-  local authorities=/etc/ssl/certs/java/cacerts
-  if [[ -r $authorities && ${MAVEN_OPTS-} != *javax.net.ssl.trustStore=* ]] &&
-    [[ ${JAVA_HOME-} -ef $(find_fetched_jdk javac) ]]; then
-    export MAVEN_OPTS="-Djavax.net.ssl.trustStore=$authorities ${MAVEN_OPTS-}"
+ensure_curl() {
+  if ! command -v curl >/dev/null; then
+    require_apt curl
+    install_packages curl ca-certificates
   fi
 }
 

@@ -1,13 +1,15 @@
 package io.distfs.shared.config;
 
-import com.fasterxml.jackson.core.JacksonException;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
+import tools.jackson.dataformat.yaml.YAMLReadFeature;
+import tools.jackson.dataformat.yaml.YAMLSchema;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.dataformat.yaml.YAMLFactory;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -26,7 +28,9 @@ final class YamlFile {
   /** Greatest size of a configuration file. */
   static final long BYTES_MAX = 1L << 20;
 
-  private static final YAMLFactory FACTORY = new YAMLFactory();
+  /** In the core schema, {@code ~} is no value. Numbers stay text, so {@code 089} is no error. */
+  private static final YAMLFactory FACTORY =
+      YAMLFactory.builder().yamlSchema(YAMLSchema.CORE).disable(YAMLReadFeature.PARSE_OCTAL_NUMBERS).build();
 
   private final Path file;
   private final JsonParser parser;
@@ -44,7 +48,7 @@ final class YamlFile {
 
   /** As {@link #read}, for content that is not in the file yet. */
   static Map<String, ConfigValue> parse(Path file, byte[] content) {
-    try (JsonParser parser = FACTORY.createParser(TypedYaml.text(content))) {
+    try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), TypedYaml.text(content))) {
       return new YamlFile(file, parser).all();
     } catch (JacksonException e) {
       throw new FsException(
@@ -55,8 +59,6 @@ final class YamlFile {
               + ": want 'key: value'; "
               + problem(e.getOriginalMessage()),
           e);
-    } catch (IOException e) {
-      throw new UncheckedIOException("reading a string", e);
     }
   }
 
@@ -65,7 +67,7 @@ final class YamlFile {
     List<String> lines = message.lines().map(String::strip).toList();
     int problem = 0;
     for (int i = 1; i < lines.size(); i++) {
-      problem = lines.get(i).startsWith("in 'reader'") ? i - 1 : problem;
+      problem = lines.get(i).startsWith("in reader") ? i - 1 : problem;
     }
     return lines.get(problem);
   }
@@ -86,15 +88,15 @@ final class YamlFile {
     }
   }
 
-  private Map<String, ConfigValue> all() throws IOException {
+  private Map<String, ConfigValue> all() {
     JsonToken first = parser.nextToken();
     if (first == null) {
       return values; // nothing but comments
     }
     if (first != JsonToken.START_OBJECT) {
-      throw bad("want 'key: value'", parser.getText());
+      throw bad("want 'key: value'", parser.getString());
     }
-    while (parser.nextToken() == JsonToken.FIELD_NAME) {
+    while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
       String key = parser.currentName();
       String source = place();
       String text = value(key, parser.nextToken());
@@ -108,7 +110,7 @@ final class YamlFile {
     return values;
   }
 
-  private String value(String key, @Nullable JsonToken token) throws IOException {
+  private String value(String key, @Nullable JsonToken token) {
     if (token == JsonToken.START_ARRAY) {
       List<String> words = new ArrayList<>();
       for (JsonToken word = parser.nextToken();
@@ -121,11 +123,11 @@ final class YamlFile {
     return word(key, token);
   }
 
-  private String word(String key, @Nullable JsonToken token) throws IOException {
+  private String word(String key, @Nullable JsonToken token) {
     if (token == null || !token.isScalarValue() || token == JsonToken.VALUE_NULL) {
       throw bad("want a value or a list of values, leave the key out for its default", key);
     }
-    String text = parser.getText();
+    String text = parser.getString();
     if (text.indexOf(TypedYaml.UNREADABLE) >= 0) {
       throw bad("this file is not UTF-8, save it as such", key + ": " + text);
     }

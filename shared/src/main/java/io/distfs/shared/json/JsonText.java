@@ -1,9 +1,10 @@
 package io.distfs.shared.json;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.type.TypeReference;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.SerializationFeature;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** Maps, lists, strings, numbers and booleans as JSON text for programs. Stateless. */
 public final class JsonText {
   private static final ObjectMapper MAPPER =
-      new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
+      JsonMapper.builderWithJackson2Defaults().enable(SerializationFeature.INDENT_OUTPUT).build();
 
   private JsonText() {}
 
@@ -24,13 +25,17 @@ public final class JsonText {
   public static String of(@Nullable Object value) {
     try {
       return MAPPER.writeValueAsString(value);
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw new IllegalArgumentException("no JSON for " + value, e);
     }
   }
 
   /** A JSON object as mutable maps and lists. */
   public static Map<String, Object> parseObject(byte[] text) throws IOException {
-    return MAPPER.readValue(text, new TypeReference<LinkedHashMap<String, Object>>() {});
+    try {
+      return MAPPER.readValue(text, new TypeReference<LinkedHashMap<String, Object>>() {});
+    } catch (JacksonException e) {
+      throw new IOException(e.getMessage(), e);
+    }
   }
 }

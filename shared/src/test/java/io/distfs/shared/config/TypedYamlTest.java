@@ -106,6 +106,16 @@ class TypedYamlTest {
   }
 
   @Test
+  void tildeIsNoValue() {
+    assertThatThrownBy(() -> read("data: ~\n")).hasMessageContaining("leave the key out");
+  }
+
+  @Test
+  void digitsAfterAZeroAreText() throws IOException {
+    assertThat(read("data: 089\n").get(DATA)).hasFileName("089");
+  }
+
+  @Test
   void brokenYamlIsRefusedInAFewWords() {
     assertThatThrownBy(() -> read("data: /a\nservers: [a:1, b:2\nverify: true\n"))
         .hasMessageContaining("line 3: want 'key: value'; expected ',' or ']'")

@@ -25,7 +25,7 @@ class LibraryHomeTest {
   private static final String ROCKSDB = "org.rocksdb..";
   private static final String[] JNR = {"jnr..", "com.kenai.jffi..", "ru.serce.jnrfuse.."};
   private static final String PROMETHEUS = "io.prometheus..";
-  private static final String JACKSON = "com.fasterxml..";
+  private static final String JACKSON = "tools.jackson..";
   private static final String PICOCLI = "picocli..";
   private static final String LOGBACK = "ch.qos.logback..";
 

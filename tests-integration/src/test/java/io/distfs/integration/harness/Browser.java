@@ -1,7 +1,7 @@
 package io.distfs.integration.harness;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -43,11 +43,11 @@ public final class Browser implements AutoCloseable {
     this.directory = directory;
     process = new ProcessBuilder("sh", "-c", LAUNCH, directory.toString()).start();
     String tab =
-        call("Target.createTarget", Map.of("url", "about:blank")).path("targetId").asText();
+        call("Target.createTarget", Map.of("url", "about:blank")).path("targetId").asString();
     session =
         call("Target.attachToTarget", Map.of("targetId", tab, "flatten", true))
             .path("sessionId")
-            .asText();
+            .asString();
     call("Runtime.enable", Map.of());
     call("Log.enable", Map.of());
   }
@@ -64,7 +64,7 @@ public final class Browser implements AutoCloseable {
 
   /** The value of a JavaScript expression, as text. */
   public String evaluate(String expression) throws IOException {
-    return call("Runtime.evaluate", Map.of("expression", expression)).at("/result/value").asText();
+    return call("Runtime.evaluate", Map.of("expression", expression)).at("/result/value").asString();
   }
 
   /** Presses and releases a key, given by its DOM name and key code. */
@@ -97,8 +97,8 @@ public final class Browser implements AutoCloseable {
     process.getOutputStream().flush();
     JsonNode message = receive();
     for (; message.path("id").asInt() != lastId; message = receive()) {
-      if (message.path("method").asText().equals("Runtime.exceptionThrown")
-          || message.at("/params/entry/level").asText().equals("error")) {
+      if (message.path("method").asString().equals("Runtime.exceptionThrown")
+          || message.at("/params/entry/level").asString().equals("error")) {
         errors.add(message.toString());
       }
     }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import io.distfs.integration.harness.Checkout;
 import io.distfs.integration.harness.Cli;
 import io.distfs.integration.harness.Ports;
@@ -91,9 +91,9 @@ final class DiagnosisIT {
     awaitAsserted(
         () -> {
           JsonNode top = json(0, "top", point(mounts.one()), "--once", "--interval=500ms");
-          assertThat(top.findValuesAsText("op")).contains("write");
-          assertThat(top.findValuesAsText("pid")).contains(Long.toString(writer.pid()));
-          assertThat(top.findValuesAsText("path")).contains("/busy");
+          assertThat(top.findValuesAsString("op")).contains("write");
+          assertThat(top.findValuesAsString("pid")).contains(Long.toString(writer.pid()));
+          assertThat(top.findValuesAsString("path")).contains("/busy");
         });
     awaitAsserted(
         () -> {
@@ -101,7 +101,7 @@ final class DiagnosisIT {
           assertThat(top.get("servers"))
               .hasSize(3)
               .allMatch(server -> server.path("operationsPerSecond").asLong() > 0);
-          assertThat(top.at("/mounts/0/mountPoint").asText()).isEqualTo(point(mounts.one()));
+          assertThat(top.at("/mounts/0/mountPoint").asString()).isEqualTo(point(mounts.one()));
           assertThat(top.at("/mounts/0/writtenBytesPerSecond").asLong()).isPositive();
         });
     assertThat(
@@ -132,7 +132,7 @@ final class DiagnosisIT {
             "db = os.open('db', flags)\nwhile True: fcntl.lockf(db, fcntl.LOCK_EX); time.sleep(0.01)");
     awaitAsserted(
         () ->
-            assertThat(json(0, "locks").findValuesAsText("pid"))
+            assertThat(json(0, "locks").findValuesAsString("pid"))
                 .containsExactly(Long.toString(locker.pid())));
   }
 
@@ -155,7 +155,7 @@ final class DiagnosisIT {
 
     assertThat(wait.get("pid").asLong()).isEqualTo(waiter.pid());
     assertThat(wait.at("/holder/pid").asLong()).isEqualTo(holder.pid());
-    assertThat(wait.at("/holder/mountPoint").asText()).isEqualTo(point(mounts.one()));
+    assertThat(wait.at("/holder/mountPoint").asString()).isEqualTo(point(mounts.one()));
     assertThat(json(0, "locks")).hasSize(LOCKED_FILES + 1);
     assertThat(distfs("locks", mounts.one().path("0").toString()).text())
         .hasLineCount(3)
@@ -171,7 +171,7 @@ final class DiagnosisIT {
     Shell.bash("kill -STOP " + mounts.other().pid());
     try {
       python(mounts.one(), "os.truncate('leased', 0)");
-      assertThat(json(1, "why", point(mounts.other())).findValuesAsText("code"))
+      assertThat(json(1, "why", point(mounts.other())).findValuesAsString("code"))
           .contains("DAEMON_UNRESPONSIVE");
       // On a slow machine the lease expires first, and the call is then among the recent ones.
       awaitAsserted(
@@ -194,7 +194,7 @@ final class DiagnosisIT {
   void evictionOutlastsAFailoverAndFreesTheLock() throws Exception {
     holdLocks(mounts.other(), 1);
     Process waiter = python(mounts.one(), "fcntl.lockf(os.open('0', flags), fcntl.LOCK_EX)");
-    String session = session(mounts.other()).get("session").asText();
+    String session = session(mounts.other()).get("session").asString();
     assertThat(distfs("mounts", "evict", session).text()).contains("Add --yes");
     assertThat(distfs("mounts", "evict", "999999", "--yes").status()).isEqualTo(3);
 
@@ -208,7 +208,7 @@ final class DiagnosisIT {
     awaitAsserted(() -> assertThat(mounts.other().point()).isNotEmptyDirectory());
     // A listing needs no session; the mount opens the next one in the background.
     awaitAsserted(
-        () -> assertThat(session(mounts.other()).get("session").asText()).isNotEqualTo(session));
+        () -> assertThat(session(mounts.other()).get("session").asString()).isNotEqualTo(session));
   }
 
   @Test
@@ -258,7 +258,7 @@ final class DiagnosisIT {
     awaitAsserted(
         () -> {
           JsonNode wait = json(1, "why", path.toString()).at("/waits/0");
-          assertThat(wait.path("reason").asText()).isEqualTo(reason);
+          assertThat(wait.path("reason").asString()).isEqualTo(reason);
           assertThat(wait.hasNonNull("holder")).isEqualTo(reason.equals("lock"));
           found.set(wait);
         });
@@ -271,7 +271,7 @@ final class DiagnosisIT {
 
   private static JsonNode session(TestMount mount) throws IOException {
     return json(0, "mounts").findParents("mountPoint").stream()
-        .filter(session -> session.get("mountPoint").asText().equals(point(mount)))
+        .filter(session -> session.get("mountPoint").asString().equals(point(mount)))
         .findFirst()
         .orElseThrow();
   }

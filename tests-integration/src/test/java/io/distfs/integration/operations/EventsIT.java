@@ -3,8 +3,8 @@ package io.distfs.integration.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import io.distfs.client.machine.Machine;
 import io.distfs.integration.harness.LocalServers;
 import io.distfs.server.assembly.LiveSettings;
@@ -73,7 +73,7 @@ final class EventsIT {
 
   private static List<String> events(String json) throws IOException {
     return Stream.of(JSON.readValue(json, JsonNode[].class))
-        .map(event -> event.path("kind").asText() + " " + event.path("server"))
+        .map(event -> event.path("kind").asString() + " " + event.path("server"))
         .toList();
   }
 }

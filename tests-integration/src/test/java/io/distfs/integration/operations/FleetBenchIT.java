@@ -2,8 +2,8 @@ package io.distfs.integration.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.MappingIterator;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.MappingIterator;
+import tools.jackson.databind.ObjectMapper;
 import io.distfs.benchmark.fleet.Phase;
 import io.distfs.benchmark.fleet.PhaseResult;
 import io.distfs.integration.harness.Checkout;

@@ -3,8 +3,8 @@ package io.distfs.integration.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import io.distfs.integration.harness.Checkout;
 import io.distfs.integration.harness.JoinedCluster;
 import io.distfs.integration.harness.JoinedCluster.Server;
@@ -13,7 +13,6 @@ import io.distfs.integration.harness.ServerProcess;
 import io.distfs.integration.harness.TestCluster;
 import io.distfs.integration.harness.TestHosts;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -171,7 +170,7 @@ final class NineServersIT {
   private void awaitAllUp() {
     soon(
         () ->
-            assertThat(ids(server -> server.path("state").asText().equals("up")))
+            assertThat(ids(server -> server.path("state").asString().equals("up")))
                 .hasSameElementsAs(running.keySet()));
   }
 
@@ -197,20 +196,16 @@ final class NineServersIT {
   }
 
   private static Predicate<JsonNode> role(String name) {
-    return server -> server.path("role").asText().equals(name);
+    return server -> server.path("role").asString().equals(name);
   }
 
   private List<Integer> ids(Predicate<JsonNode> condition) {
-    try {
       return Stream.of(
               new ObjectMapper()
                   .readValue(cluster.distfs(any(), "servers", "--json"), JsonNode[].class))
           .filter(condition)
           .map(server -> server.path("id").asInt())
           .toList();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 
   private static void soon(Runnable assertion) {

@@ -8,8 +8,8 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import io.distfs.client.DistfsFilesystem;
 import io.distfs.client.machine.Machine;
 import io.distfs.integration.harness.Checkout;
@@ -149,7 +149,7 @@ final class OneVerdictIT {
             .startsWith(slowServer + " ");
         assertThat(
                 JSON.readTree(cluster.get(slowServer, "/api/v1/" + command))
-                    .findValuesAsText("slow"))
+                    .findValuesAsString("slow"))
             .containsOnlyOnce("true");
       }
       await()
@@ -237,7 +237,7 @@ final class OneVerdictIT {
 
       assertSoftly(
           softly -> {
-            softly.assertThat(mount.path("state").asText()).isEqualTo("active");
+            softly.assertThat(mount.path("state").asString()).isEqualTo("active");
             softly
                 .assertThat(List.copyOf(log.list))
                 .noneMatch(line -> line.getLevel().isGreaterOrEqual(Level.WARN));
@@ -263,9 +263,9 @@ final class OneVerdictIT {
   }
 
   private static void checkHealth(JsonNode health, Set<HealthCode> codes) {
-    assertThat(health.findValuesAsText("code").stream().map(HealthCode::valueOf).distinct())
+    assertThat(health.findValuesAsString("code").stream().map(HealthCode::valueOf).distinct())
         .containsExactlyInAnyOrderElementsOf(codes);
-    assertThat(health.path("status").asText()).isEqualTo(severity(codes));
+    assertThat(health.path("status").asString()).isEqualTo(severity(codes));
   }
 
   private static String severity(Set<HealthCode> codes) {
@@ -287,8 +287,8 @@ final class OneVerdictIT {
             server -> {
               assertThat(server.path("alive").asBoolean())
                   .isEqualTo(cluster.running().containsKey(server.path("id").asInt()));
-              assertThat(server.path("host").asText()).isEqualTo(Machine.hostName());
-              assertThat(server.path("failureDomain").asText())
+              assertThat(server.path("host").asString()).isEqualTo(Machine.hostName());
+              assertThat(server.path("failureDomain").asString())
                   .isEqualTo("rack-" + server.path("id"));
             });
   }

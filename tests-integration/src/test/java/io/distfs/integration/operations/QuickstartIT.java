@@ -2,8 +2,8 @@ package io.distfs.integration.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import io.distfs.integration.harness.Checkout;
 import io.distfs.integration.harness.Ports;
 import io.distfs.integration.harness.Shell;
@@ -92,16 +92,16 @@ class QuickstartIT {
   void statusTellsWhatRuns() throws IOException {
     start();
     JsonNode status = status();
-    assertThat(status.at("/state").asText()).isEqualTo("mounted");
-    assertThat(status.at("/mount/mountPoint").asText()).isEqualTo(mountPoint.toString());
-    assertThat(status.at("/servers/0/address").asText()).isEqualTo("127.0.0.1:" + port);
-    assertThat(Path.of(status.at("/servers/0/data").asText())).isDirectory();
-    assertThat(Path.of(status.at("/mount/log").asText())).isRegularFile();
+    assertThat(status.at("/state").asString()).isEqualTo("mounted");
+    assertThat(status.at("/mount/mountPoint").asString()).isEqualTo(mountPoint.toString());
+    assertThat(status.at("/servers/0/address").asString()).isEqualTo("127.0.0.1:" + port);
+    assertThat(Path.of(status.at("/servers/0/data").asString())).isDirectory();
+    assertThat(Path.of(status.at("/mount/log").asString())).isRegularFile();
     assertThat(ProcessHandle.of(mountPid())).isPresent();
 
     stop();
 
-    assertThat(status().at("/state").asText()).isEqualTo("stopped");
+    assertThat(status().at("/state").asString()).isEqualTo("stopped");
     assertThat(status().at("/mount/pid").isNull()).isTrue();
   }
 
@@ -132,7 +132,7 @@ class QuickstartIT {
     mount.children().forEach(ProcessHandle::destroyForcibly);
     mount.destroyForcibly();
     mount.onExit().join();
-    assertThat(status().at("/state").asText()).isEqualTo("stale");
+    assertThat(status().at("/state").asString()).isEqualTo("stale");
 
     start();
 

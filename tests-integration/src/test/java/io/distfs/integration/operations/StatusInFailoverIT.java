@@ -2,8 +2,8 @@ package io.distfs.integration.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import io.distfs.integration.harness.Checkout;
 import io.distfs.integration.harness.ServerProcess;
 import io.distfs.integration.harness.Shell;
@@ -69,7 +69,7 @@ final class StatusInFailoverIT {
 
   /** On a busy machine the election may outlast a request, so either outcome is right. */
   private static void check(JsonNode status) {
-    List<String> codes = status.path("health").findValuesAsText("code");
+    List<String> codes = status.path("health").findValuesAsString("code");
     int alive = status.path("serversAlive").asInt();
     if (codes.contains("NO_LEADER")) {
       assertThat(alive).as(status.toString()).isBetween(1, 2);

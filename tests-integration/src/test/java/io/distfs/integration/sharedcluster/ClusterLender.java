@@ -33,7 +33,7 @@ public final class ClusterLender
 
   @Override
   public SharedCluster resolveParameter(ParameterContext parameter, ExtensionContext context) {
-    // Not getOrComputeIfAbsent: it would store a failed start, and throw it in every later class.
+    // Not computeIfAbsent: it would store a failed start, and throw it in every later class.
     if (store(context).get(KEY) == null) {
       store(context).put(KEY, new SharedCluster());
     }

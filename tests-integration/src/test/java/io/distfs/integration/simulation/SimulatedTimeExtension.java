@@ -58,7 +58,7 @@ final class SimulatedTimeExtension implements InvocationInterceptor, ParameterRe
 
   private static Run runOf(ExtensionContext test) {
     return test.getStore(ExtensionContext.Namespace.create(test.getUniqueId()))
-        .getOrComputeIfAbsent(Run.class, _ -> new Run(), Run.class);
+        .computeIfAbsent(Run.class, _ -> new Run(), Run.class);
   }
 
   @Override

@@ -2,7 +2,7 @@ package io.distfs.integration.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.distfs.integration.harness.Checkout;
 import io.distfs.integration.harness.FaultyProxy;
 import io.distfs.integration.harness.S3Server;
@@ -133,7 +133,7 @@ chattr +i text plain; chattr +a .
         killed.destroyForcibly();
       }
       bucket.proxy.heal();
-      assertThat(site.json("backup list --store vault").findValuesAsText("complete"))
+      assertThat(site.json("backup list --store vault").findValuesAsString("complete"))
           .containsExactly("false");
 
       JsonNode older = site.json(CREATE.formatted("a"));
@@ -224,7 +224,7 @@ chattr +i text plain; chattr +a .
       ByteBuffer content = bucket.content(chunks);
       bucket.client.put(chunks, content.put(300_000, (byte) ~content.get(300_000)));
       assertThat(site.json(1, about("restore", backup) + " back").path("lostFiles"))
-          .map(JsonNode::asText)
+          .map(JsonNode::asString)
           .containsExactly("000001");
       assertThat(site.run(1, "diff -r home back")).isEqualTo("Only in home: 000001\n");
       site.json(about("verify", site.json(CREATE.formatted("a --full"))));
@@ -234,7 +234,7 @@ chattr +i text plain; chattr +a .
       site.cluster.startAll();
       site.cluster.awaitLeader();
       assertThat(site.run(1, "distfs " + CREATE.formatted("a --full"))).contains("left out 00000");
-      assertThat(site.json("backup list --store vault").findValuesAsText("state"))
+      assertThat(site.json("backup list --store vault").findValuesAsString("state"))
           .containsExactly("damaged", "complete", "partial");
       assertThat(site.healthCodes()).contains("BACKUP_DAMAGED");
     }
@@ -257,7 +257,7 @@ chattr +i text plain; chattr +a .
   }
 
   private static String about(String verb, JsonNode backup) {
-    return "backup %s %s --store vault".formatted(verb, backup.path("id").asText());
+    return "backup %s %s --store vault".formatted(verb, backup.path("id").asString());
   }
 
   private static String key(TestBucket bucket, String part) {

@@ -2,7 +2,7 @@ package io.distfs.integration.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.distfs.integration.harness.BitRot;
 import io.distfs.integration.harness.Checkout;
 import io.distfs.integration.harness.ServerProcess;
@@ -45,7 +45,7 @@ final class ErasureCodingIT {
       scrubRestoresAFlippedByte(site);
       site.run("distfs servers drain 4 --wait");
       for (JsonNode segment : site.json("info d/f").path("segments")) {
-        assertThat(segment.path("shards").findValuesAsText("server"))
+        assertThat(segment.path("shards").findValuesAsString("server"))
             .containsExactlyInAnyOrder("1", "2", "3");
       }
       site.server(1).kill();

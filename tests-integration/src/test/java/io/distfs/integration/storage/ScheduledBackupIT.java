@@ -2,7 +2,7 @@ package io.distfs.integration.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectMapper;
 import io.distfs.integration.harness.Checkout;
 import io.distfs.integration.harness.JoinedCluster;
 import io.distfs.integration.harness.S3Server;
@@ -96,8 +96,8 @@ final class ScheduledBackupIT {
             all ->
                 all.size() == 1
                     && all.at("/0/complete").asBoolean()
-                    && !earlier.contains(all.at("/0/id").asText()))
+                    && !earlier.contains(all.at("/0/id").asString()))
         .at("/0/id")
-        .asText();
+        .asString();
   }
 }

@@ -2,8 +2,9 @@ package io.distfs.integration.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 import io.distfs.client.admin.AdminClient;
 import io.distfs.client.admin.HealthClient;
 import io.distfs.client.admin.MaintenanceClient;
@@ -128,7 +129,7 @@ final class Site implements AutoCloseable {
           text.lines()
               .dropWhile(line -> !line.startsWith("{") && !line.startsWith("["))
               .collect(Collectors.joining("\n")));
-    } catch (IOException e) {
+    } catch (JacksonException e) {
       throw new AssertionError(text, e);
     }
   }

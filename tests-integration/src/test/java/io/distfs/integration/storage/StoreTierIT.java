@@ -2,7 +2,7 @@ package io.distfs.integration.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 import io.distfs.client.admin.AdminClient;
 import io.distfs.client.admin.MaintenanceClient;
 import io.distfs.integration.faults.ClusterCheck;
@@ -77,7 +77,7 @@ final class StoreTierIT {
         assertThat(site.run(reader, 0, look)).isEqualTo(before);
       }
       assertThat(site.run(3, "distfs stores remove cold")).contains("in use");
-      assertThat(site.json("stores resume cold").path("detail").asText()).contains("not behind");
+      assertThat(site.json("stores resume cold").path("detail").asString()).contains("not behind");
       assertNoSecretIsLogged(site, bucket);
 
       List<String> foreign = leak(site, bucket, leaks);
@@ -160,7 +160,7 @@ final class StoreTierIT {
                 assertThat(site.run(reader, 1, "cat d/whole & large other 1M; wait $!"))
                     .contains("Input/output error");
                 Site.await("the outage", () -> site.healthCodes().contains("STORE_UNAVAILABLE"));
-                assertThat(site.json("stores").at("/0/state").asText()).isEqualTo(state);
+                assertThat(site.json("stores").at("/0/state").asString()).isEqualTo(state);
                 assertThat(site.healthCodes()).doesNotContain("BLOCKS_LOST");
                 bucket.proxy.heal();
                 Site.await("its end", () -> !site.healthCodes().contains("STORE_UNAVAILABLE"));
@@ -174,7 +174,7 @@ final class StoreTierIT {
       site.run(reader, 1, "cat d/missing");
       Site.await("the report of the gateway", () -> site.healthCodes().contains("BLOCKS_LOST"));
       assertThat(site.json(1, "stores scrub cold --wait").path("lostFiles"))
-          .map(JsonNode::asText)
+          .map(JsonNode::asString)
           .containsExactly("/d/missing", "/d/short");
       assertThat(site.json(1, "stores scrub cold --read --wait").path("damaged").asInt())
           .isEqualTo(4);
@@ -194,7 +194,7 @@ final class StoreTierIT {
   private static Map<String, ByteBuffer> damage(Site site, TestBucket bucket) {
     List<String> keys =
         Stream.of("missing", "short", "altered", "swapped")
-            .map(file -> site.json("info d/" + file).at("/segments/0/object").asText())
+            .map(file -> site.json("info d/" + file).at("/segments/0/object").asString())
             .toList();
     Map<String, ByteBuffer> saved =
         keys.stream().collect(Collectors.toMap(key -> key, bucket::content));
