@@ -130,7 +130,6 @@ final class FileIo {
     OpenInode file = descriptor.file();
     Lock shared = changes.acquire(file.order().readLock());
     try {
-      file.noteWriteBack();
       buffer(file, new Data(offset, source, true), _ -> {});
     } finally {
       shared.unlock();

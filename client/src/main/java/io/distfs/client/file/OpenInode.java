@@ -60,7 +60,6 @@ final class OpenInode implements WriteBehind.Gathering {
   private volatile MapSource prefetched;
 
   private final AtomicLong writeCount = new AtomicLong();
-  private volatile boolean hasWriteBack;
   private volatile @Nullable InodeId directory;
 
   /** What all files have in common. */
@@ -347,11 +346,6 @@ final class OpenInode implements WriteBehind.Gathering {
     parts.behind().written(this, isSmall());
   }
 
-  /** Pages of a mapping are about to be buffered, which are acknowledged even without a lease. */
-  void noteWriteBack() {
-    hasWriteBack = true;
-  }
-
   long writeCount() {
     return writeCount.get();
   }
@@ -479,10 +473,13 @@ final class OpenInode implements WriteBehind.Gathering {
     }
   }
 
-  /** Whether all writers of a batch are still in {@link #publish}, or on their way there. */
+  /**
+   * Whether all writers of a batch are still in {@link #publish}, or on their way there. Mapped
+   * pages may be acknowledged even without a lease.
+   */
   private boolean isAwaited(FlushBatch batch) {
     WriteLeases leases = parts.behind().leases();
-    return leases.areRequired() && !hasWriteBack && !batch.wasLeased() && !leases.has(inode());
+    return leases.areRequired() && !batch.hasEdits() && !batch.wasLeased() && !leases.has(inode());
   }
 
   /** The refusals for which the servers withhold the write lease, so that writers hear of them. */
