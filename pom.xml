@@ -72,8 +72,8 @@
     <awaitility.version>4.4.1</awaitility.version>
     <lucene.version>10.6.1</lucene.version>
     <archunit.version>1.5.1</archunit.version>
-    <!-- Version 2 lays out lambdas differently, and would rewrite a sixth of the files. -->
-    <google-java-format.version>1.37.0</google-java-format.version>
+    <!-- 1.37 fails in Spotless. 2.0 lays out lambdas anew, and would rewrite a sixth of the files. -->
+    <google-java-format.version>1.36.1</google-java-format.version>
 
     <!-- `-Dtest=Foo` reaches every module of the reactor; most of them do not have that test. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>

@@ -103,12 +103,14 @@ final class MutationPipeline {
     return add(supplier, end, true);
   }
 
-  /** As {@link #add(Supplier, long)}; what changes no file need not wait behind what is dirty. */
+  /**
+   * As {@link #add(Supplier, Timeout)}; what changes no file need not wait behind what is dirty.
+   */
   PendingMutation add(Supplier<@Nullable Mutation> supplier, Timeout end, boolean isInOrder) {
     return add(supplier, end, isInOrder, _ -> !isInOrder);
   }
 
-  /** As {@link #add(Supplier, long)}, at the position that suits a mutation like this one. */
+  /** As {@link #add(Supplier, Timeout)}, at the position that suits a mutation like this one. */
   PendingMutation addLike(Mutation like, Supplier<@Nullable Mutation> supplier, Timeout end) {
     Footprint footprint = Footprint.of(like);
     if (!footprint.kind().isOrdered()) {
@@ -567,7 +569,7 @@ final class MutationPipeline {
       ahead.barriers().liftAll();
       numberAhead();
       open.values().forEach(entry -> entry.impossible |= entry.attempts == 0);
-      List<PendingMutation> left = new ArrayList<>(open.values());
+      List<PendingMutation> left = List.copyOf(open.values());
       open.clear();
       signal();
       return left;

@@ -119,9 +119,11 @@ public final class CsiMain {
     socket.serve(new IdentityService(assembly::isReady), new ControllerService(assembly));
     AdminSession session = assembly.connect();
     Runtime.getRuntime().addShutdownHook(new Thread(session::close, "distfs-stop"));
-    while (readyFile != null) {
-      ready.set(assembly.isServing());
-      Thread.sleep(READY_PERIOD);
+    if (readyFile != null) {
+      while (true) {
+        ready.set(assembly.isServing());
+        Thread.sleep(READY_PERIOD);
+      }
     }
     awaitSignal();
   }

@@ -53,13 +53,14 @@ final class History implements Versioning {
     transaction.put(Table.HISTORY, historyKey, old);
     pin.store(transaction, last, historyKey);
     transition.countHistory(old.length);
-    if (table == Table.EXTENT) {
-      Blocks.addReferences(transition, HistoryKey.extent(historyKey, old).block(), 1);
-    } else if (table == Table.INLINE) {
-      transition.counters().inlineBytes += pin.bytes();
-    } else if (table == Table.COOKIE) {
-      transaction.put(
-          Table.LINK, HistoryKey.link(historyKey, old), NumberCodec.encode(pin.birth()));
+    switch (table) {
+      case EXTENT ->
+          Blocks.addReferences(transition, HistoryKey.extent(historyKey, old).block(), 1);
+      case INLINE -> transition.counters().inlineBytes += pin.bytes();
+      case COOKIE ->
+          transaction.put(
+              Table.LINK, HistoryKey.link(historyKey, old), NumberCodec.encode(pin.birth()));
+      default -> {}
     }
   }
 
@@ -67,16 +68,18 @@ final class History implements Versioning {
   static void discard(Transition transition, byte[] historyKey, Pin pin) {
     MetaTransaction transaction = transition.transaction();
     Table table = HistoryKey.table(historyKey);
-    if (table == Table.EXTENT) {
-      Extent extent = HistoryKey.extent(historyKey, Pin.historyRow(transaction, historyKey));
-      if (Blocks.dropReference(transition, extent.block())) {
-        transition.noteChurn(HistoryKey.inode(historyKey), 0);
+    switch (table) {
+      case EXTENT -> {
+        Extent extent = HistoryKey.extent(historyKey, Pin.historyRow(transaction, historyKey));
+        if (Blocks.dropReference(transition, extent.block())) {
+          transition.noteChurn(HistoryKey.inode(historyKey), 0);
+        }
       }
-    } else if (table == Table.INLINE) {
-      transition.counters().inlineBytes -= pin.bytes();
-    } else if (table == Table.COOKIE) {
-      transaction.delete(
-          Table.LINK, HistoryKey.link(historyKey, Pin.historyRow(transaction, historyKey)));
+      case INLINE -> transition.counters().inlineBytes -= pin.bytes();
+      case COOKIE ->
+          transaction.delete(
+              Table.LINK, HistoryKey.link(historyKey, Pin.historyRow(transaction, historyKey)));
+      default -> {}
     }
     transaction.delete(Table.HISTORY, historyKey);
   }

@@ -31,6 +31,7 @@ record RowBytes(long allocated, long inline) {
     return new RowBytes(inside.allocated, inside.inline);
   }
 
+  @SuppressWarnings("ArrayRecordComponent") // never compared or changed
   private record Span(Table table, byte[] from, byte[] to) {}
 
   private static final class Sum {

@@ -225,12 +225,12 @@ final class Relations {
     long inode = Keys.numberAt(key, 0);
     Table table = HistoryKey.table(key);
     pin(key, Pin.of(key, value), 1);
-    if (table == Table.EXTENT) {
-      extent(HistoryKey.extent(key, value));
-    } else if (table == Table.COOKIE) {
-      history.add(inode, Balance.hash(Birth.of(value), HistoryKey.link(key, value)), 1);
-    } else if (table == Table.DENTRY) {
-      changed(inode, HistoryKey.last(key) + 1);
+    switch (table) {
+      case EXTENT -> extent(HistoryKey.extent(key, value));
+      case COOKIE ->
+          history.add(inode, Balance.hash(Birth.of(value), HistoryKey.link(key, value)), 1);
+      case DENTRY -> changed(inode, HistoryKey.last(key) + 1);
+      default -> {}
     }
   }
 

@@ -185,7 +185,7 @@ public final class StoredExtents implements ExtentTable {
         found.add(decode(cursor.key(), cursor.value()));
       }
     }
-    return found;
+    return List.copyOf(found);
   }
 
   private MetaReader visible() {

@@ -34,7 +34,7 @@ public final class MovedUploads {
     while (in.hasMore()) {
       servers.add(new ServerId(in.u16()));
     }
-    return servers;
+    return List.copyOf(servers);
   }
 
   /** An uploaded block, with the servers that hold it now. */

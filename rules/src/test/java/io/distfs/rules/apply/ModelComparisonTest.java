@@ -44,7 +44,7 @@ class ModelComparisonTest {
     for (long seed = 1; seed <= SEEDS; seed++) {
       seeds.add(seed * 7919);
     }
-    return seeds;
+    return List.copyOf(seeds);
   }
 
   /** Agreement on nothing but refusals would prove little. */

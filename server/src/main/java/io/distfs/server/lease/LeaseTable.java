@@ -409,7 +409,7 @@ public final class LeaseTable {
         leases.add(new Lease(inode, Lease.Kind.READ));
       }
     }
-    return leases;
+    return List.copyOf(leases);
   }
 
   private boolean isOvertaken(LeaseSession session, InodeId inode, long index) {

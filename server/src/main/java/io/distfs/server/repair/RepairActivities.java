@@ -55,7 +55,7 @@ public record RepairActivities(Repair repair, Supplier<Timestamp> clock)
       all.add(new Activity(Health.BLOCKS_IN_ONE_DOMAIN, detail, 0, UNKNOWN, false));
     }
     all.addAll(domainWarnings(progress.cluster(), repair.parts().board().roles()));
-    return all;
+    return List.copyOf(all);
   }
 
   private List<Activity> ofServer(Node node, JobVerdicts verdicts) {

@@ -1,12 +1,5 @@
 package io.distfs.shared.config;
 
-import tools.jackson.dataformat.yaml.YAMLReadFeature;
-import tools.jackson.dataformat.yaml.YAMLSchema;
-import tools.jackson.core.ObjectReadContext;
-import tools.jackson.core.JacksonException;
-import tools.jackson.core.JsonParser;
-import tools.jackson.core.JsonToken;
-import tools.jackson.dataformat.yaml.YAMLFactory;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import java.io.IOException;
@@ -19,6 +12,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.dataformat.yaml.YAMLFactory;
+import tools.jackson.dataformat.yaml.YAMLReadFeature;
+import tools.jackson.dataformat.yaml.YAMLSchema;
 
 /**
  * Reads a YAML file of one level, {@code key: value}, where a value is one word or a list of them.
@@ -30,7 +30,10 @@ final class YamlFile {
 
   /** In the core schema, {@code ~} is no value. Numbers stay text, so {@code 089} is no error. */
   private static final YAMLFactory FACTORY =
-      YAMLFactory.builder().yamlSchema(YAMLSchema.CORE).disable(YAMLReadFeature.PARSE_OCTAL_NUMBERS).build();
+      YAMLFactory.builder()
+          .yamlSchema(YAMLSchema.CORE)
+          .disable(YAMLReadFeature.PARSE_OCTAL_NUMBERS)
+          .build();
 
   private final Path file;
   private final JsonParser parser;
@@ -48,7 +51,8 @@ final class YamlFile {
 
   /** As {@link #read}, for content that is not in the file yet. */
   static Map<String, ConfigValue> parse(Path file, byte[] content) {
-    try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), TypedYaml.text(content))) {
+    try (JsonParser parser =
+        FACTORY.createParser(ObjectReadContext.empty(), TypedYaml.text(content))) {
       return new YamlFile(file, parser).all();
     } catch (JacksonException e) {
       throw new FsException(

@@ -7,6 +7,7 @@ import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.id.ServerId;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -117,7 +118,7 @@ class SecretCheckTest {
   @Test
   void proofHoldsForOneChallengeAndOneServerAddress() {
     LocalSecret secret = new LocalSecret(data);
-    InetSocketAddress real = new InetSocketAddress("127.0.0.1", 7400);
+    InetSocketAddress real = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 7400);
     ByteBuffer challenge = secret.newChallenge();
     ByteBuffer proof = LocalSecret.prove(challenge, real);
 
@@ -125,7 +126,8 @@ class SecretCheckTest {
     assertThat(secret.accepts(proof, secret.newChallenge(), real)).isFalse();
     for (InetSocketAddress relay :
         List.of(
-            new InetSocketAddress("127.0.0.1", 7401), new InetSocketAddress("127.0.0.2", 7400))) {
+            new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 7401),
+            new InetSocketAddress(InetAddress.ofLiteral("127.0.0.2"), 7400))) {
       assertThat(secret.accepts(LocalSecret.prove(challenge, relay), challenge, real)).isFalse();
     }
   }

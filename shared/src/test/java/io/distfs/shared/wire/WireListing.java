@@ -36,6 +36,7 @@ final class WireListing {
 
   private final SortedMap<String, SortedSet<Integer>> tags = new TreeMap<>();
 
+  @SuppressWarnings("ArrayRecordComponent") // never compared
   private record Probe(byte[] bytes, Function<ByteBuffer, ?> decoder) {
     static Probe of(Sample<?> sample) {
       ByteBuffer encoded = sample.encode();

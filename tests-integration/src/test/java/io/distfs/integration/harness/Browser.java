@@ -1,7 +1,5 @@
 package io.distfs.integration.harness;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,6 +9,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * One tab of headless Chromium, driven by the DevTools protocol over a pipe. It reaches only
@@ -64,7 +64,9 @@ public final class Browser implements AutoCloseable {
 
   /** The value of a JavaScript expression, as text. */
   public String evaluate(String expression) throws IOException {
-    return call("Runtime.evaluate", Map.of("expression", expression)).at("/result/value").asString();
+    return call("Runtime.evaluate", Map.of("expression", expression))
+        .at("/result/value")
+        .asString();
   }
 
   /** Presses and releases a key, given by its DOM name and key code. */

@@ -3,8 +3,6 @@ package io.distfs.integration.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 import io.distfs.client.machine.Machine;
 import io.distfs.integration.harness.LocalServers;
 import io.distfs.server.assembly.LiveSettings;
@@ -16,6 +14,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The history of events on running servers. */
 final class EventsIT {

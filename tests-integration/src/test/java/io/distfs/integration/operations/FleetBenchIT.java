@@ -2,8 +2,6 @@ package io.distfs.integration.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.MappingIterator;
-import tools.jackson.databind.ObjectMapper;
 import io.distfs.benchmark.fleet.Phase;
 import io.distfs.benchmark.fleet.PhaseResult;
 import io.distfs.integration.harness.Checkout;
@@ -14,6 +12,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.MappingIterator;
+import tools.jackson.databind.ObjectMapper;
 
 /** The short form of {@code benchmarks/fleet-bench}. */
 @Tag("alone")

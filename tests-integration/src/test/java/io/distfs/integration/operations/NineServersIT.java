@@ -3,8 +3,6 @@ package io.distfs.integration.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 import io.distfs.integration.harness.Checkout;
 import io.distfs.integration.harness.JoinedCluster;
 import io.distfs.integration.harness.JoinedCluster.Server;
@@ -30,6 +28,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Three servers in three racks grow to nine, lose four voters, and shrink to three, while two
@@ -200,12 +200,12 @@ final class NineServersIT {
   }
 
   private List<Integer> ids(Predicate<JsonNode> condition) {
-      return Stream.of(
-              new ObjectMapper()
-                  .readValue(cluster.distfs(any(), "servers", "--json"), JsonNode[].class))
-          .filter(condition)
-          .map(server -> server.path("id").asInt())
-          .toList();
+    return Stream.of(
+            new ObjectMapper()
+                .readValue(cluster.distfs(any(), "servers", "--json"), JsonNode[].class))
+        .filter(condition)
+        .map(server -> server.path("id").asInt())
+        .toList();
   }
 
   private static void soon(Runnable assertion) {

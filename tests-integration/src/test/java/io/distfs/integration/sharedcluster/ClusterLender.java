@@ -2,6 +2,7 @@ package io.distfs.integration.sharedcluster;
 
 import io.distfs.integration.harness.KeptLogs;
 import java.io.IOException;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
@@ -37,7 +38,7 @@ public final class ClusterLender
     if (store(context).get(KEY) == null) {
       store(context).put(KEY, new SharedCluster());
     }
-    return store(context).get(KEY, KEY);
+    return Objects.requireNonNull(store(context).get(KEY, KEY));
   }
 
   /** In other tests, a command without {@code --servers} would find these mounts. */

@@ -356,7 +356,7 @@ final class RaceMaker {
     if (calls.nextInt(3) == 0) {
       List<List<Action>> roles = new ArrayList<>(all.stream().distinct().map(List::of).toList());
       Collections.shuffle(roles, calls);
-      return roles;
+      return List.copyOf(roles);
     }
     List<List<Action>> choices =
         List.of(subject.reads, subject.reads, subject.writes, subject.writes, subject.writes, all);

@@ -30,7 +30,7 @@ final class SimulatedTimeExtension implements InvocationInterceptor, ParameterRe
     final InProcessCluster cluster = new InProcessCluster(directory, environment);
     private @Nullable Throwable failure;
 
-    void play(Invocation<Void> test) throws Throwable {
+    void play(Invocation<@Nullable Void> test) throws Throwable {
       RunLog.install(System.getProperty("distfs.log"));
       simulator.after(
           TIME_MAX.toNanos(),
@@ -82,14 +82,18 @@ final class SimulatedTimeExtension implements InvocationInterceptor, ParameterRe
 
   @Override
   public void interceptTestMethod(
-      Invocation<Void> test, ReflectiveInvocationContext<Method> method, ExtensionContext context)
+      Invocation<@Nullable Void> test,
+      ReflectiveInvocationContext<Method> method,
+      ExtensionContext context)
       throws Throwable {
     runOf(context).play(test);
   }
 
   @Override
   public void interceptTestTemplateMethod(
-      Invocation<Void> test, ReflectiveInvocationContext<Method> method, ExtensionContext context)
+      Invocation<@Nullable Void> test,
+      ReflectiveInvocationContext<Method> method,
+      ExtensionContext context)
       throws Throwable {
     runOf(context).play(test);
   }

@@ -2,7 +2,6 @@ package io.distfs.integration.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
 import io.distfs.integration.harness.Checkout;
 import io.distfs.integration.harness.FaultyProxy;
 import io.distfs.integration.harness.S3Server;
@@ -20,6 +19,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** {@code distfs backup} against real S3 servers. */
 final class BackupIT {

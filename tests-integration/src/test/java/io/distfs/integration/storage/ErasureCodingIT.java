@@ -2,7 +2,6 @@ package io.distfs.integration.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
 import io.distfs.integration.harness.BitRot;
 import io.distfs.integration.harness.Checkout;
 import io.distfs.integration.harness.ServerProcess;
@@ -16,6 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Erasure-coded data takes less space, and survives what its code promises. */
 final class ErasureCodingIT {

@@ -2,7 +2,6 @@ package io.distfs.integration.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import tools.jackson.databind.JsonNode;
 import io.distfs.client.admin.AdminClient;
 import io.distfs.client.admin.MaintenanceClient;
 import io.distfs.integration.faults.ClusterCheck;
@@ -29,6 +28,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Cold data in a real object store. */
 final class StoreTierIT {
