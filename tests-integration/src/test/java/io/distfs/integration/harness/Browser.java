@@ -1,5 +1,7 @@
 package io.distfs.integration.harness;
 
+import static io.distfs.integration.harness.Json.JSON;
+
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,15 +12,12 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 
 /**
  * One tab of headless Chromium, driven by the DevTools protocol over a pipe. It reaches only
  * 127.0.0.1. Confined to one thread.
  */
 public final class Browser implements AutoCloseable {
-
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   // Chromium's sandbox does not run as root. The protocol uses descriptors 3 and 4.
   private static final String LAUNCH =

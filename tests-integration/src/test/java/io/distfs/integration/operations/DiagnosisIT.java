@@ -1,5 +1,6 @@
 package io.distfs.integration.operations;
 
+import static io.distfs.integration.harness.Json.JSON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -37,7 +38,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 
 /** The commands that show who uses a cluster and what they wait for, on one shared cluster. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -280,7 +280,7 @@ final class DiagnosisIT {
     Shell.Output output =
         distfs(Stream.concat(Stream.of(arguments), Stream.of("--json")).toArray(String[]::new));
     assertThat(output.status()).as(output.text()).isEqualTo(status);
-    return new ObjectMapper().readTree(output.text());
+    return JSON.readTree(output.text());
   }
 
   private static Shell.Output distfs(String... arguments) {

@@ -1,5 +1,6 @@
 package io.distfs.integration.operations;
 
+import static io.distfs.integration.harness.Json.JSON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -15,11 +16,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 
 /** The history of events on running servers. */
 final class EventsIT {
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   @Test
   void historySurvivesAFailoverALostQuorumAndARestartOfAllServers(@TempDir Path folder)

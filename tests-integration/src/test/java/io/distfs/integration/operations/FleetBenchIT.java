@@ -1,5 +1,6 @@
 package io.distfs.integration.operations;
 
+import static io.distfs.integration.harness.Json.JSON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.benchmark.fleet.Phase;
@@ -13,7 +14,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.MappingIterator;
-import tools.jackson.databind.ObjectMapper;
 
 /** The short form of {@code benchmarks/fleet-bench}. */
 @Tag("alone")
@@ -27,7 +27,7 @@ final class FleetBenchIT {
 
     List<PhaseResult> results;
     try (MappingIterator<PhaseResult> all =
-        new ObjectMapper().readerFor(PhaseResult.class).readValues(output.toFile())) {
+        JSON.readerFor(PhaseResult.class).readValues(output.toFile())) {
       results = all.readAll();
     }
     assertThat(results)

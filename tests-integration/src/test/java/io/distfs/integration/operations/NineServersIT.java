@@ -1,5 +1,6 @@
 package io.distfs.integration.operations;
 
+import static io.distfs.integration.harness.Json.JSON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -29,7 +30,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 
 /**
  * Three servers in three racks grow to nine, lose four voters, and shrink to three, while two
@@ -200,9 +200,7 @@ final class NineServersIT {
   }
 
   private List<Integer> ids(Predicate<JsonNode> condition) {
-    return Stream.of(
-            new ObjectMapper()
-                .readValue(cluster.distfs(any(), "servers", "--json"), JsonNode[].class))
+    return Stream.of(JSON.readValue(cluster.distfs(any(), "servers", "--json"), JsonNode[].class))
         .filter(condition)
         .map(server -> server.path("id").asInt())
         .toList();

@@ -1,5 +1,6 @@
 package io.distfs.integration.operations;
 
+import static io.distfs.integration.harness.Json.JSON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.SoftAssertions.assertSoftly;
 import static org.awaitility.Awaitility.await;
@@ -43,12 +44,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 
 /** The commands, every server's page, the metrics and the alert rules agree in every outage. */
 final class OneVerdictIT {
   private static final Duration LIMIT = Duration.ofMinutes(1);
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   @TempDir private Path folder;
   private volatile Duration healAfter = Duration.ofHours(1);

@@ -1,5 +1,6 @@
 package io.distfs.integration.operations;
 
+import static io.distfs.integration.harness.Json.JSON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.integration.harness.Checkout;
@@ -19,14 +20,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 
 /** {@code ./quickstart} as a new user types it, with a data folder and mount point of its own. */
 class QuickstartIT {
   /** The promise for a start where all is built; the issue of a slow machine is a real one. */
   private static final Duration SECOND_START_MAX = Duration.ofSeconds(5);
-
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   // Never cleaned up through a mount that did not go away.
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)

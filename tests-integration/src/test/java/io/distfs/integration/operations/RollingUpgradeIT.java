@@ -1,5 +1,6 @@
 package io.distfs.integration.operations;
 
+import static io.distfs.integration.harness.Json.JSON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -26,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 
 /** The procedures of docs/operations/upgrade.md, from each release, under writers. */
 @Tag("full")
@@ -214,8 +214,7 @@ class RollingUpgradeIT {
       cluster.distfs(first, "set", tree.toString(), setting.getKey());
       cluster.distfs(first, "migrate", tree.toString(), "--now", "--wait");
       for (Path file : List.of(tree.resolve("small00"), tree.resolve("large"))) {
-        JsonNode info =
-            new ObjectMapper().readTree(cluster.distfs(first, "info", file.toString(), "--json"));
+        JsonNode info = JSON.readTree(cluster.distfs(first, "info", file.toString(), "--json"));
         assertThat(info.required("inlineBytes").asLong()).as("%s", info).isZero();
         assertThat(info.path("classBytes").path(setting.getValue()).asLong())
             .as("%s", info)

@@ -1,5 +1,6 @@
 package io.distfs.integration.operations;
 
+import static io.distfs.integration.harness.Json.JSON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.integration.harness.Checkout;
@@ -20,11 +21,9 @@ import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 
 /** Requests for the status that begin when the leader hangs, and so span its replacement. */
 final class StatusInFailoverIT {
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   @TempDir private Path folder;
 

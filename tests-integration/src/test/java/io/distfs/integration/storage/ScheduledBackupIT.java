@@ -1,5 +1,6 @@
 package io.distfs.integration.storage;
 
+import static io.distfs.integration.harness.Json.JSON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.integration.harness.Checkout;
@@ -16,7 +17,6 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import tools.jackson.databind.ObjectMapper;
 
 /** A schedule on servers that were joined on separate hosts, none of which has a mount. */
 @Tag("full")
@@ -58,8 +58,7 @@ final class ScheduledBackupIT {
                   .text())
           .contains("only an administrator");
       Shell.bash("cd '%s'; head -c 5M /dev/urandom > home/later; sync .".formatted(mount));
-      int leader =
-          new ObjectMapper().readTree(run(cluster, first, "status --json")).path("leader").asInt();
+      int leader = JSON.readTree(run(cluster, first, "status --json")).path("leader").asInt();
       servers.stream()
           .filter(server -> server.number() == leader)
           .findAny()
@@ -90,8 +89,7 @@ final class ScheduledBackupIT {
         .pollInterval(Duration.ofSeconds(2))
         .until(
             () ->
-                new ObjectMapper()
-                    .readTree(run(cluster, server, "backup list --store vault --json"))
+                JSON.readTree(run(cluster, server, "backup list --store vault --json"))
                     .path("backups"),
             all ->
                 all.size() == 1

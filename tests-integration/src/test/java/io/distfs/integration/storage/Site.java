@@ -1,5 +1,6 @@
 package io.distfs.integration.storage;
 
+import static io.distfs.integration.harness.Json.JSON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.client.admin.AdminClient;
@@ -32,7 +33,6 @@ import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 
 /** A cluster with one mount, and a shell in that mount. */
 final class Site implements AutoCloseable {
@@ -40,7 +40,6 @@ final class Site implements AutoCloseable {
   static final Duration SOON = Duration.ofMinutes(2);
 
   private static final Duration SCRIPT_MAX = Duration.ofMinutes(10);
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   /**
    * {@code small DIR COUNT BYTES} writes random files; {@code sums DIR...} covers contents and
