@@ -258,10 +258,10 @@ public final class CommittedContent {
     }
   }
 
-  /** See {@link PageOrigins#merged}. */
-  public void merged(Ranges.Range range) {
+  /** The kernel has these pages, for which other bytes were committed. It may write them again. */
+  public void merged(List<Segment> kept) {
     if (pages != null) {
-      pages.merged(range);
+      pages.written(kept, List.of());
     }
   }
 

@@ -1,5 +1,8 @@
 package io.distfs.client.content;
 
+import io.distfs.shared.fs.ByteString;
+import io.distfs.shared.fs.InlineSegment;
+import io.distfs.shared.fs.Segment;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -12,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * file while the chunk is buffered, and then confined to the thread that commits it.
  */
 public final class PageEdit {
+  private static final int PAGE_BYTES = 4096;
+
   private final DirtyChunk chunk;
 
   /** By index in the chunk: the bytes that are not known to differ from what the kernel read. */
@@ -90,9 +95,9 @@ public final class PageEdit {
 
   /**
    * Stores the program's bytes into the current content of one of the {@link #ranges}, and returns
-   * whether the result differs from the pages.
+   * copies of the pages that differ from the result.
    */
-  public boolean mergeInto(Ranges.Range range, ByteBuffer current) {
+  public List<Segment> mergeInto(Ranges.Range range, ByteBuffer current) {
     int first = index(range.from());
     ByteBuffer pages = chunk.view(range);
     for (int i = 0; i < pages.limit(); i++) {
@@ -100,7 +105,14 @@ public final class PageEdit {
         current.put(i, pages.get(i));
       }
     }
-    return !current.equals(pages);
+    List<Segment> differing = new ArrayList<>();
+    for (int at = 0; at < pages.limit(); at += PAGE_BYTES) {
+      ByteBuffer page = pages.slice(at, Math.min(PAGE_BYTES, pages.limit() - at));
+      if (!page.equals(current.slice(at, page.limit()))) {
+        differing.add(new InlineSegment(range.from() + at, ByteString.copyOf(page)));
+      }
+    }
+    return differing;
   }
 
   private int index(long offset) {

@@ -101,13 +101,6 @@ final class PageOrigins {
     }
   }
 
-  /** These bytes were committed with other values than the kernel's page has. */
-  void merged(Ranges.Range range) {
-    if (former != null) {
-      former.assign(range.from(), range.to(), null);
-    }
-  }
-
   /** The parts of a range that were not read since the last foreign change. */
   List<Ranges.Range> outdated(long from, long to) {
     return former == null ? List.of() : reread.gaps(from, to);

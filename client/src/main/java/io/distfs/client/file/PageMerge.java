@@ -111,6 +111,7 @@ final class PageMerge {
       requireOrigins();
     }
     Map<Ranges.Range, ByteBuffer> merged = new LinkedHashMap<>();
+    List<Segment> kept = new ArrayList<>();
     List<Segment> replaced = new ArrayList<>();
     for (PageEdit edit : batch.edits()) {
       // As on a local disk, stores beyond a truncation are lost.
@@ -118,7 +119,7 @@ final class PageMerge {
         replaced.addAll(current.placed(range).within(range));
         if (!isUnchanged) {
           ByteBuffer content = read(range, current.placed(range));
-          if (edit.mergeInto(range, content)) {
+          if (kept.addAll(edit.mergeInto(range, content))) {
             merged.put(range, content);
           }
         }
@@ -129,7 +130,7 @@ final class PageMerge {
       committer.commit(
           file.content(), batch.withBytes(current.size(), merged, isChecked ? replaced : null));
     }
-    file.content().told(known -> merged.keySet().forEach(known::merged));
+    file.content().told(known -> known.merged(kept));
   }
 
   private Current fetch() {
@@ -205,7 +206,7 @@ final class PageMerge {
     String problem =
         "mapped pages of inode %s at offset %d cannot be merged with another mount's change; they are saved in the rescue directory"
             .formatted(file.inode(), batch.ranges().getFirst().from());
-    LOG.error(problem);
+    LOG.error(problem, cause);
     return new FsException(Errno.EIO, problem, cause);
   }
 }

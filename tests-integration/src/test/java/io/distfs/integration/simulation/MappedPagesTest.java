@@ -88,6 +88,22 @@ class MappedPagesTest {
     assertThat(two.other.read(PAGE, 4)).containsExactly(1, 2, 2, 0);
   }
 
+  /** A store during a write-back makes the page dirty again, so the kernel keeps it. */
+  @ParameterizedTest
+  @ValueSource(ints = {INLINE, BLOCK})
+  void mergedPageCanBeWrittenBackAgain(int size, SimulatedNetwork network) {
+    Two two = start(network, size);
+    byte[] page = two.one.read(0, PAGE);
+    for (int i = 0; i < 3; i++) {
+      page[2 * i] = 1;
+      two.other.write(2 * i + 1, (byte) 2);
+      two.one.writeBack(0, page);
+    }
+    page[0] = 0;
+    two.one.writeBack(0, page);
+    assertThat(two.other.read(0, 7)).containsExactly(0, 2, 1, 2, 1, 2, 0);
+  }
+
   @Test
   void writeLeaseDoesNotMakeAnOldPageCurrent(SimulatedNetwork network) {
     Two two = start(network, BLOCK);
