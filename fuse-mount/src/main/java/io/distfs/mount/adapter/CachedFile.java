@@ -20,6 +20,7 @@ final class CachedFile {
   final PendingSizes pending;
   final ShieldedReads shielded = new ShieldedReads();
   final PageFills fills = new PageFills();
+  final StalePadding padding = new StalePadding();
 
   private final ReentrantLock lock = Scheduler.current().newLock();
   private final ShortReads shortReads;

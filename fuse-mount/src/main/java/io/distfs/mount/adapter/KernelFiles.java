@@ -273,10 +273,16 @@ public final class KernelFiles implements AutoCloseable {
    */
   public void write(Write write, boolean isDirect) {
     policy.used(write.handle);
-    if (isDirect && bypassesCache(write.request.file())) {
-      writes.pastPages(write, () -> uncached.isPaged(write.request.inode()));
-    } else {
+    IoRequest request = write.request;
+    BooleanSupplier isPaged = () -> uncached.isPaged(request.inode());
+    if (!isDirect || !bypassesCache(request.file())) {
       writes.throughPages(write);
+    } else if (OpenFlags.has(write.flags, O_APPEND)) {
+      try (var _ = files.get(request.inode()).padding.beginAppend(request.offset())) {
+        writes.pastPages(write, isPaged);
+      }
+    } else {
+      writes.pastPages(write, isPaged);
     }
   }
 
@@ -288,12 +294,13 @@ public final class KernelFiles implements AutoCloseable {
    */
   public void writeBack(Write write, boolean isFenced) {
     policy.used(write.handle);
-    IoRequest request = write.request;
+    IoRequest request = files.get(write.request.inode()).padding.trim(write.request);
+    Write trimmed = new Write(write.handle, request, write.flags, write.preparation);
     if (isFenced) {
       mapped.writeBack(request.response().detach(), request.buffer().slice());
     } else {
       mapped.writeBack(
-          request.response().detach(), request.buffer().slice(), () -> writes.ofMapping(write));
+          request.response().detach(), request.buffer().slice(), () -> writes.ofMapping(trimmed));
     }
   }
 

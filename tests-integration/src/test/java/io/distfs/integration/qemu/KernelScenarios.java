@@ -70,6 +70,11 @@ abstract class KernelScenarios {
   }
 
   @Test
+  void writeBackOfTheLastPageKeepsAnAppend() throws IOException {
+    python("append_beside_mapping.py");
+  }
+
+  @Test
   void aProgramThatIsStuckInExecHoldsUpNoWriter() throws IOException {
     python("stuck_exec.py");
   }
