@@ -168,15 +168,15 @@ public final class FlushBatch {
   /**
    * A batch to commit in place of this one, at its turn. It is in no queue, and needs no release.
    *
-   * @param size it ends there, and must have a byte before
+   * @param parts the bytes that it has; at least one
    * @param merged other bytes for some {@linkplain PageEdit#ranges ranges}
    * @param replaced what its ranges must still hold at the commit; null for no condition
    */
   public FlushBatch withBytes(
-      long size, Map<Ranges.Range, ByteBuffer> merged, @Nullable List<Segment> replaced) {
+      Ranges parts, Map<Ranges.Range, ByteBuffer> merged, @Nullable List<Segment> replaced) {
     List<DirtyChunk> copies = new ArrayList<>();
     for (DirtyChunk chunk : chunks) {
-      List<Ranges.Range> kept = chunk.ranges.within(0, size);
+      List<Ranges.Range> kept = parts.within(chunk.base, chunk.base + ChunkPool.CHUNK_BYTES);
       if (kept.stream().anyMatch(merged::containsKey)) {
         var copy = new DirtyChunk(chunk.base, ByteBuffer.allocate(ChunkPool.CHUNK_BYTES));
         kept.forEach(

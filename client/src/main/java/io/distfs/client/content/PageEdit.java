@@ -93,6 +93,21 @@ public final class PageEdit {
     return chunk.ranges.within(0, size);
   }
 
+  /** The runs of bytes that the program has stored, once all are compared. */
+  public List<Ranges.Range> stores() {
+    List<Ranges.Range> stores = new ArrayList<>();
+    for (Ranges.Range range : chunk.ranges.all()) {
+      int end = index(range.to());
+      for (int from = untouched.nextClearBit(index(range.from())); from < end; ) {
+        int next = untouched.nextSetBit(from);
+        int to = next < 0 ? end : Math.min(next, end);
+        stores.add(new Ranges.Range(chunk.base + from, chunk.base + to));
+        from = untouched.nextClearBit(to);
+      }
+    }
+    return stores;
+  }
+
   /**
    * Stores the program's bytes into the current content of one of the {@link #ranges}, and returns
    * copies of the pages that differ from the result.

@@ -9,6 +9,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Segment;
 import io.distfs.shared.message.LeasedKeepAlive;
+import io.distfs.shared.message.Mutation;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Gatherers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,9 +33,10 @@ final class PageMerge {
   private static final Logger LOG = LoggerFactory.getLogger(PageMerge.class);
   private static final Set<Errno> OUTAGE = Set.of(Errno.ETIMEDOUT, Errno.EHOSTDOWN);
 
-  /** How often a write or a compaction may overtake the map before its blocks are read. */
-  private static final int STALE_MAPS_MAX = 100;
+  /** For one range. */
+  private static final int MAP_QUERIES_MAX = 100;
 
+  private static final int CONFLICTS_MAX = 3;
   private static final int PAUSE_MILLIS_MAX = 200;
 
   private final FileParts parts;
@@ -68,54 +71,61 @@ final class PageMerge {
   void commit() {
     // At once: the other client's change frees the old blocks.
     tryTo(this::compareWithOrigins);
+    if (batch.edits().stream().anyMatch(edit -> !edit.unread().isEmpty())) {
+      tryTo(() -> compareIfUnchanged(fetch()));
+    }
     Waiting.until(batch.turn());
     file.content().reservations().finish(); // they may extend the file
-    int staleMaps = 0;
+    for (int i = 0; i < CONFLICTS_MAX; i++) {
+      if (throughOutages(this::commitPages)) {
+        return;
+      }
+    }
+    if (!throughOutages(this::commitStores)) {
+      throw new FsException(Errno.EIO, "the stores to inode " + file.inode() + " are refused");
+    }
+  }
+
+  /** False if the content has changed under the step. */
+  private boolean throughOutages(Runnable step) {
     for (int attempt = 0; ; attempt++) {
       file.content().flushing(queue -> queue.requireWanted(batch));
       try {
-        attempt();
-        return;
+        step.run();
+        return true;
       } catch (FsException e) {
-        boolean isPassing =
-            e.errno() == Errno.EEXIST
-                || e.errno() == Errno.EAGAIN
-                || OUTAGE.contains(e.errno())
-                || (e.errno() == Errno.ENOENT && staleMaps++ < STALE_MAPS_MAX);
-        if (!isPassing) {
-          throw e.errno() == Errno.ENOENT ? unmergeable(e) : e;
-        }
         LOG.debug("mapped pages of inode {} are merged again: {}", file.inode(), e.getMessage());
+        if (e.errno() == Errno.EEXIST || e.errno() == Errno.ENOENT) {
+          return false;
+        }
+        if (e.errno() != Errno.EAGAIN && !OUTAGE.contains(e.errno())) {
+          throw e;
+        }
         Waiting.pause(Duration.ofMillis(Math.min(attempt, PAUSE_MILLIS_MAX)));
       }
     }
   }
 
-  private void attempt() {
+  private void commitPages() {
     Current current = fetch();
     if (current.version() == failedVersion) {
-      // A compaction keeps the version. In other cases the map tells the origins of further pages.
+      // A compaction keeps the version. Otherwise the map tells the origins of further pages.
       file.content().told(CommittedContent::forgetMap);
       current = fetch();
     }
     failedVersion = current.version();
-    commitOver(current);
-  }
-
-  private void commitOver(Current current) {
-    readVersion = Math.min(readVersion, current.version());
-    boolean isUnchanged = file.hasMadeAll(readVersion, current.version());
-    if (isUnchanged) {
-      tryTo(() -> compareWith(current));
-    } else {
+    boolean isUnchanged = compareIfUnchanged(current);
+    if (!isUnchanged) {
       requireOrigins();
     }
+    Ranges within = new Ranges();
     Map<Ranges.Range, ByteBuffer> merged = new LinkedHashMap<>();
     List<Segment> kept = new ArrayList<>();
     List<Segment> replaced = new ArrayList<>();
     for (PageEdit edit : batch.edits()) {
       // As on a local disk, stores beyond a truncation are lost.
       for (Ranges.Range range : edit.ranges(current.size())) {
+        within.add(range.from(), range.to());
         replaced.addAll(current.placed(range).within(range));
         if (!isUnchanged) {
           ByteBuffer content = read(range, current.placed(range));
@@ -125,18 +135,45 @@ final class PageMerge {
         }
       }
     }
-    if (batch.ranges().getFirst().from() < current.size()) {
+    if (!within.isEmpty()) {
       boolean isChecked = parts.behind().leases().hasHint(LeasedKeepAlive.Hint.SAFE_DEFAULTS);
       committer.commit(
-          file.content(), batch.withBytes(current.size(), merged, isChecked ? replaced : null));
+          file.content(), batch.withBytes(within, merged, isChecked ? replaced : null));
     }
     file.content().told(known -> known.merged(kept));
   }
 
+  /**
+   * Beside a client that writes to these pages faster than they can be merged. The stored bytes
+   * alone undo nothing, so they need no condition, but they fragment the file.
+   */
+  private void commitStores() {
+    requireOrigins();
+    List<List<Ranges.Range>> commands =
+        batch.edits().stream()
+            .flatMap(edit -> edit.stores().stream())
+            .gather(Gatherers.windowFixed(Mutation.SEGMENTS_MAX))
+            .toList();
+    for (List<Ranges.Range> stores : commands) {
+      file.refresh(stores.getFirst().from());
+      Ranges within = new Ranges();
+      stores.forEach(range -> within.add(range.from(), range.to()));
+      within.remove(file.content().ask(CommittedContent::size), Long.MAX_VALUE);
+      if (!within.isEmpty()) {
+        committer.commit(file.content(), batch.withBytes(within, Map.of(), null));
+      }
+    }
+  }
+
+  /** ENOENT if the content changes between the responses that a fragmented range takes. */
   private Current fetch() {
     file.refresh(batch.ranges().getFirst().from());
+    long version = file.content().ask(CommittedContent::version);
     for (Ranges.Range range : batch.ranges()) {
-      for (int i = 0; i < STALE_MAPS_MAX && !file.content().ask(map -> knows(map, range)); i++) {
+      for (int i = 0;
+          i < MAP_QUERIES_MAX
+              && file.content().ask(map -> map.version() == version && !knows(map, range));
+          i++) {
         FileReader.fetchMap(parts, file, range.from(), range.to(), Long.MAX_VALUE);
       }
     }
@@ -171,6 +208,15 @@ final class PageMerge {
   }
 
   /** While no other client has changed the file, it still has the bytes that the kernel read. */
+  private boolean compareIfUnchanged(Current current) {
+    readVersion = Math.min(readVersion, current.version());
+    boolean isUnchanged = file.hasMadeAll(readVersion, current.version());
+    if (isUnchanged) {
+      tryTo(() -> compareWith(current));
+    }
+    return isUnchanged;
+  }
+
   private void compareWith(Current current) {
     for (PageEdit edit : batch.edits()) {
       for (PageEdit.Origin origin : edit.unread()) {

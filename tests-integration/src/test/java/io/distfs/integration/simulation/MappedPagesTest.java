@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -185,6 +186,34 @@ class MappedPagesTest {
             .toList();
     threads.forEach(CompletableFuture::join);
     assertThat(two.one.read(0, 2)).containsExactly(50, 50);
+  }
+
+  /** The other mount's next write is always ready before a merged page is. */
+  @ParameterizedTest
+  @ValueSource(ints = {INLINE, BLOCK})
+  void writeBackEndsBesideAConstantWriterOfItsPage(int size, SimulatedNetwork network) {
+    Two two = start(network, size);
+    byte[] page = two.one.read(0, PAGE);
+    for (int i = 2; i < PAGE; i += 2) {
+      page[i] = 1;
+    }
+    byte[] expected = page.clone();
+    AtomicBoolean isDone = new AtomicBoolean();
+    CompletableFuture<Void> writer =
+        Cluster.inThread(
+            two.other.mount.process,
+            "writer",
+            () -> {
+              while (!isDone.get()) {
+                two.other.write(1, ++expected[1]);
+                Cluster.sleep(Duration.ofNanos(100_000));
+              }
+            });
+    Cluster.sleep(Duration.ofMillis(50));
+    two.one.writeBack(0, page);
+    isDone.set(true);
+    writer.join();
+    assertThat(two.other.read(0, PAGE)).isEqualTo(expected);
   }
 
   private static void count(Mapper mapper, int index) {
