@@ -14,6 +14,7 @@ import io.distfs.shared.message.Footprint;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -59,8 +60,7 @@ public final class SqliteLocks {
   /** As {@link Locks#lock}. SQLite polls instead of waiting, so a refusal is always EAGAIN. */
   public void lock(Handle handle, FileLock lock, boolean wait) {
     locks.lock(handle, lock, wait);
-    if (beginsWalConnection(handle, lock) && !admit(handle, lock)) {
-      locks.lock(handle, lock.unlocked(), false);
+    if (!keepIf(handle, lock, () -> !beginsWalConnection(handle, lock) || admit(handle, lock))) {
       throw new FsException(
           Errno.EAGAIN,
           "inode " + handle.inode() + ": another mount uses this SQLite database in WAL mode");
@@ -118,11 +118,20 @@ public final class SqliteLocks {
       return false;
     }
     locks.lock(handle, marker, false);
-    if (hasOtherMarker(handle, marker)) {
-      locks.lock(handle, marker.unlocked(), false);
-      return false;
+    return keepIf(handle, marker, () -> !hasOtherMarker(handle, marker));
+  }
+
+  /** Releases a granted lock unless a check passes. After an error, SQLite would not release it. */
+  private boolean keepIf(Handle handle, FileLock granted, BooleanSupplier check) {
+    boolean passes = false;
+    try {
+      passes = check.getAsBoolean();
+      return passes;
+    } finally {
+      if (!passes) {
+        locks.lock(handle, granted.unlocked(), false);
+      }
     }
-    return true;
   }
 
   /** A lock up to the end of the file counts as one, because it could hide one. */

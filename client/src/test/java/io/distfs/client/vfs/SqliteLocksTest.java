@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.distfs.client.fake.FakeCluster;
 import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.FileLock;
 import io.distfs.shared.fs.FileLock.Kind;
 import io.distfs.shared.fs.FileLock.Mode;
 import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.Query;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
@@ -75,6 +77,22 @@ class SqliteLocksTest {
         };
     assertErrno(Errno.EAGAIN, () -> connect(one, mine, 1));
     connect(two, theirs, 2);
+  }
+
+  @Test
+  void anAdmissionThatFailsLeavesNoLock() {
+    Vfs.OpenFile mine = database(WAL);
+    one.vfs.sync(mine, false);
+    Vfs.OpenFile theirs = two.open("db");
+    cluster.faults =
+        request -> {
+          if (request instanceof Query.FindLock && cluster.locks(mine.inode()).size() == 2) {
+            throw new FsException(Errno.EIO, "injected after the marker is set");
+          }
+          return FakeCluster.Fault.NONE;
+        };
+    assertErrno(Errno.EIO, () -> connect(two, theirs, 1));
+    assertThat(cluster.locks(mine.inode())).isEmpty();
   }
 
   @Test
