@@ -20,7 +20,11 @@ final class AllocateRule {
     boolean clears =
         (wish.mode() & (Mutation.Allocate.PUNCH_HOLE | Mutation.Allocate.ZERO_RANGE)) != 0;
     long length = wish.length();
-    if (!clears || transition.level() < Level.SAFE_DEFAULTS) {
+    // The space of a deferred cut is freed later, so without spare space each step frees the next.
+    boolean hasSpace =
+        (wish.mode() & Mutation.Allocate.PUNCH_HOLE) != 0
+            || length <= wish.spareBytes() - transition.counters().reservedBytes;
+    if (!clears || !hasSpace || transition.level() < Level.SAFE_DEFAULTS) {
       length = Contents.bounded(transition, inode, wish.offset(), length);
       length = Reservations.bounded(transition, inode, wish.offset(), length);
     }

@@ -8,6 +8,7 @@ import io.distfs.rules.row.Records;
 import io.distfs.rules.row.Refusal;
 import io.distfs.rules.row.ServerStates;
 import io.distfs.rules.row.Table;
+import io.distfs.rules.row.VisibleRows;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Extent;
@@ -64,7 +65,7 @@ final class LostFileReader {
 
   /** Returns the first key that was not looked at; null at the end of the table. */
   private byte @Nullable [] scan(Table table, byte[] from) {
-    try (MetaReader.Cursor cursor = records.reader().scan(table, from, Keys.END)) {
+    try (MetaReader.Cursor cursor = VisibleRows.of(records.reader()).scan(table, from, Keys.END)) {
       for (int rows = 0; cursor.next(); rows++) {
         byte[] key = cursor.key();
         if (rows == ROWS_PER_PAGE || found.size() == Answer.LostFiles.PATHS_MAX) {

@@ -11,6 +11,7 @@ import io.distfs.rules.row.Limits;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.fs.BlockInfo;
+import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.fs.FileMap;
 import io.distfs.shared.fs.FileName;
@@ -23,6 +24,7 @@ import io.distfs.shared.id.ServerId;
 import io.distfs.shared.id.SnapshotIds;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Command;
+import io.distfs.shared.message.HealingChange;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Query;
@@ -87,6 +89,42 @@ class DeferredCutsTest {
     allocate(mode, 1, BYTES - 4);
     assertThat(isPending()).isTrue();
     assertMatches();
+  }
+
+  @Test
+  void zeroingWithoutSpareSpaceProceedsInSteps() {
+    int length = 2 * BYTES;
+    fragment(0, length);
+    for (long at = 0; at < length; ) {
+      long spare = at + Mutation.SEGMENTS_MAX * STRIDE; // what earlier steps freed, and one block
+      var step = new Mutation.Allocate(file, ZERO, at, length - at, spare, Timestamp.EPOCH);
+      at += ((Result.Advanced) fs.ok(step)).done();
+    }
+    clear(0, length);
+    Arrays.fill(reserved, 0, length, true);
+    assertMatches();
+  }
+
+  @Test
+  void fileIsNotLostByTheBlocksThatWereCutOutOfIt() {
+    fragment(0, BYTES);
+    BlockInfo last = fs.block(1).withServers(List.of(new ServerId(3)), 1);
+    write(file, List.of(Scenario.extent(BYTES, 1, last, 0)), last);
+    fs.system(new Mutation.Heal(new HealingChange.SetOut(new ServerId(3), true)));
+    assertThat(lostFiles()).isOne();
+    truncate(0);
+    assertThat(lostFiles()).isZero();
+  }
+
+  private int lostFiles() {
+    int count = 0;
+    ByteString position = ByteString.EMPTY;
+    do {
+      var page = (Answer.LostFiles) fs.ask(new Query.ListLostFiles(position));
+      count += page.paths().size();
+      position = page.position();
+    } while (position.length() > 0);
+    return count;
   }
 
   @Test
