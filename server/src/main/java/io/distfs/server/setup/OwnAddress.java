@@ -137,7 +137,7 @@ public final class OwnAddress {
   }
 
   /** Null for a name. */
-  static @Nullable InetAddress literal(String host) {
+  public static @Nullable InetAddress literal(String host) {
     try {
       return InetAddress.ofLiteral(withoutZone(host));
     } catch (IllegalArgumentException _) {

@@ -4,6 +4,8 @@ import io.distfs.rules.query.AccessReader;
 import io.distfs.rules.query.StateFacts;
 import io.distfs.rules.row.SessionIdentity;
 import io.distfs.server.metadata.MetadataState;
+import io.distfs.server.setup.OwnAddress;
+import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.inspect.Holder;
@@ -11,6 +13,7 @@ import io.distfs.shared.key.KeyId;
 import io.distfs.shared.message.FeatureLevel;
 import io.distfs.shared.message.KnownKey;
 import io.distfs.shared.transport.Request;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,8 +25,9 @@ import org.jspecify.annotations.Nullable;
  * The leader's view of the clients that {@link FeatureLevel#SAFE_DEFAULTS} would lock out of a
  * server on their own machine, because they do not prove its local secret. Thread-safe.
  *
- * <p>A client is on a server's machine if it has no key, or a key that a server has sponsored. It
- * counts even while it is not connected to that server, which may become the leader.
+ * <p>A client is on a server's machine if it has no key, a key that a server has sponsored, or a
+ * server's address. It counts even while it is not connected to that server, which may become the
+ * leader.
  */
 public final class LocalClients {
   /** Twice the number of sessions that can exist. */
@@ -34,7 +38,7 @@ public final class LocalClients {
   private final Set<ServerId> unprovenServers = ConcurrentHashMap.newKeySet();
 
   /** Of a session's last request. */
-  private record Sender(@Nullable KeyId key, boolean lacksProof) {}
+  private record Sender(@Nullable KeyId key, boolean lacksProof, @Nullable InetAddress address) {}
 
   /**
    * What holds the next level back.
@@ -56,7 +60,7 @@ public final class LocalClients {
       if (heard.size() >= HEARD_MAX) {
         heard.clear();
       }
-      heard.put(session, new Sender(request.key(), request.lacksProof()));
+      heard.put(session, new Sender(request.key(), request.lacksProof(), request.address()));
     }
   }
 
@@ -69,7 +73,8 @@ public final class LocalClients {
     }
   }
 
-  Unproven lockedOutBy(int level) {
+  /** The map must have the addresses at which other machines reach the servers. */
+  Unproven lockedOutBy(int level, ClusterMap announced) {
     if (state.level() >= FeatureLevel.SAFE_DEFAULTS || level < FeatureLevel.SAFE_DEFAULTS) {
       return Unproven.NONE;
     }
@@ -84,7 +89,8 @@ public final class LocalClients {
       Set<SessionId> stale = facts.staleSessions().keySet();
       for (SessionIdentity session : facts.sessions()) {
         Sender last = heard.get(session.session());
-        if (!isOnServer(keys, last == null ? session.key() : last.key())) {
+        boolean isAtServer = last != null && isAddressOfServer(announced, last.address());
+        if (!isAtServer && !isOnServer(keys, last == null ? session.key() : last.key())) {
           continue;
         }
         if (last == null ? stale.contains(session.session()) : last.lacksProof()) {
@@ -94,6 +100,12 @@ public final class LocalClients {
       }
     }
     return new Unproven(names, isComplete);
+  }
+
+  private static boolean isAddressOfServer(ClusterMap announced, @Nullable InetAddress address) {
+    return address != null
+        && announced.servers().stream()
+            .anyMatch(server -> address.equals(OwnAddress.literal(server.address().host())));
   }
 
   private static boolean isOnServer(AccessReader keys, @Nullable KeyId key) {

@@ -146,7 +146,7 @@ public final class Upgrades {
     LocalClients.Unproven unproven =
         request == UpgradeRequest.FORCED
             ? LocalClients.Unproven.NONE
-            : localClients.lockedOutBy(next.level());
+            : localClients.lockedOutBy(next.level(), announced.get());
     if (!unproven.names().isEmpty()) {
       throw new FsException(
           Errno.EBUSY,
@@ -161,7 +161,7 @@ public final class Upgrades {
 
   /** One look at the plan, about once a second on the leader. */
   public void tick() {
-    enableIfDue(localClients::lockedOutBy);
+    enableIfDue(level -> localClients.lockedOutBy(level, announced.get()));
   }
 
   private void enableIfDue(IntFunction<LocalClients.Unproven> lockedOut) {

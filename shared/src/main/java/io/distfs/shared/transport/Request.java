@@ -6,6 +6,7 @@ import io.distfs.shared.id.ServerId;
 import io.distfs.shared.key.KeyHolder;
 import io.distfs.shared.key.KeyId;
 import io.distfs.shared.key.ScopedKey;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param fromServer whether the sender introduced itself as a server; grants no rights
  * @param lacksProof whether a local sender has not proved the {@link LocalSecret}, or a remote one
  *     is too old to do so on its own machine
+ * @param address of a sender on another machine; null where it is not known
  */
 public record Request(
     MessageKind kind,
@@ -27,7 +29,8 @@ public record Request(
     @Nullable KeyId key,
     @Nullable KeyHolder holder,
     boolean fromServer,
-    boolean lacksProof) {
+    boolean lacksProof,
+    @Nullable InetAddress address) {
   /** A request whose sender lacks no proof. */
   public Request(
       MessageKind kind,
@@ -36,7 +39,7 @@ public record Request(
       @Nullable KeyId key,
       @Nullable KeyHolder holder,
       boolean fromServer) {
-    this(kind, header, payload, key, holder, fromServer, false);
+    this(kind, header, payload, key, holder, fromServer, false, null);
   }
 
   /** A request from a client. */

@@ -8,6 +8,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoopGroup;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -228,7 +229,10 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
             remote == null ? null : remote.key(),
             remote == null ? null : remote.holder(),
             peer != null && peer.identity().role() == Identity.Role.SERVER,
-            lacksProof);
+            lacksProof,
+            remote != null && channel.remoteAddress() instanceof InetSocketAddress from
+                ? from.getAddress()
+                : null);
 
     ErrorResponses.guard(kind, responder, () -> handler.handle(request, responder));
   }

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
@@ -74,7 +75,15 @@ class RollingUpgradeIT {
     Path unchanged = cluster.mount(first, 3);
     Path early = cluster.mount(first, CLIENT_HOST);
     Path late = cluster.mount(first, CLIENT_HOST);
-    List<Path> local = servers.subList(0, 2).stream().map(cluster::mount).toList();
+    String clientKey = "key=" + cluster.key(hosts.host(CLIENT_HOST));
+    List<Path> local = new ArrayList<>();
+    for (Server server : servers.subList(0, 2)) {
+      local.add(cluster.mount(server));
+      // As in a container, with a key that no server has sponsored.
+      local.add(
+          cluster.mountOn(
+              server, server.host(), "--servers", first.host().address(), "-o", clientKey));
+    }
 
     SteadyWriter writer = new SteadyWriter(unchanged, "old");
     try (writer) {
@@ -96,17 +105,21 @@ class RollingUpgradeIT {
     }
   }
 
-  /** At least one of them is on a follower's machine, and reaches the leader with a key. */
+  /** At least two of them are on a follower's machine, and reach the leader with a key. */
   private void upgradeLocalMounts(List<Path> local, Path remote) {
     await()
         .atMost(LIMIT)
         .untilAsserted(
             () ->
                 assertThatThrownBy(() -> cluster.distfs(servers.getFirst(), "upgrade"))
-                    .hasMessageContainingAll(local.getFirst() + " (", local.getLast() + " (")
+                    .hasMessageContainingAll(
+                        local.stream().map(each -> each + " (").toArray(String[]::new))
                     .hasMessageNotContaining(remote + " ("));
     for (int i = 0; i < local.size(); i++) {
-      servers.get(i).host().ok(Checkout.bin("distfs-mount"), "--upgrade", local.get(i).toString());
+      servers
+          .get(i / 2)
+          .host()
+          .ok(Checkout.bin("distfs-mount"), "--upgrade", local.get(i).toString());
       cluster.trackDaemon(local.get(i));
     }
   }
