@@ -20,10 +20,12 @@ fsGroupPolicy: None
 external:
   # HOST:PORT,...
   servers: ""
-  # A Secret with the files key.p12 and key-servers.json of an authorized client.
+  # A Secret with the files key.p12 and key-servers.json of a client that 'distfs token mount --admin' has authorized.
   keySecret: ""
   # Optional: the same for the nodes, with a key that is scoped to root. It cannot change while they have it mounted.
   nodeKeySecret: ""
+  # Only if a server runs on a node: the path of its file local-secret, such as /var/lib/distfs/server/local-secret.
+  localSecret: ""
 
 servers:
   # 1, or 3 to 32. Drain and remove a server before you lower this.

@@ -67,7 +67,15 @@ spec:
             - {name: run, mountPath: /run/distfs}
             - {name: config, mountPath: /config}
             - {name: keys, mountPath: /keys}
+            {{- with .Values.external.localSecret }}
+            - {name: local-secret, mountPath: {{ quote (dir .) }}, readOnly: true}
+            {{- end }}
       volumes:
+        {{- with .Values.external.localSecret }}
+        # Its directory: on other nodes an empty one is created, and the file may appear later.
+        - name: local-secret
+          hostPath: {path: {{ quote (dir .) }}, type: DirectoryOrCreate}
+        {{- end }}
         - name: state
           hostPath: {path: {{ $state }}, type: DirectoryOrCreate}
         - name: run
