@@ -43,7 +43,7 @@
 # Give the root directory of a new, unused filesystem to the mounting user, as --embedded does.
 #own-root: false
 
-# How long a request waits for the servers before it fails; must outlast a failover.
+# How long a request waits for the servers before it fails, unless it is a change that was sent; must outlast a failover.
 #operation-deadline: 30s
 
 # Wait for the servers however long they are away, instead of failing at the operation-deadline.

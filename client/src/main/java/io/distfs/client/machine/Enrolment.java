@@ -90,7 +90,7 @@ public final class Enrolment {
     if (token.isScoped() && servers.stream().anyMatch(ServersHere::isHere)) {
       throw new FsException(
           Errno.EACCES,
-          "a scoped token cannot confine a mount of a server on this machine, where no key counts; mount without the token here");
+          "a scoped token cannot confine a mount of a server on this machine, where no key counts; mount without the token here, or, if this mount then asks for one, create it with 'distfs token mount --admin'");
     }
   }
 

@@ -154,8 +154,7 @@ public final class MountKeys {
           "operation-deadline",
           ConfigType.duration(Duration.ofSeconds(10), Duration.ofMinutes(10)),
           "30s",
-          "How long a request waits for the servers before it fails; must outlast a"
-              + " failover.");
+          "How long a request waits for the servers before it fails, unless it is a change that was sent; must outlast a failover.");
 
   /** As the option of NFS. */
   public static final ConfigKey<Boolean> HARD =
