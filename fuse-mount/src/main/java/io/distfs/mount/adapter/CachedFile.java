@@ -4,6 +4,9 @@ import io.distfs.client.call.Waiting;
 import io.distfs.mount.adapter.ShortReads.Origin;
 import io.distfs.shared.runtime.Scheduler;
 import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
@@ -16,6 +19,9 @@ final class CachedFile {
   /** Turns are rare and short, so waiting for one polls. */
   static final Duration TURN_PAUSE = Duration.ofMillis(1);
 
+  /** More than an invalidation before a response may take. */
+  private static final Duration WRITE_BACK_WAIT_MAX = Duration.ofSeconds(2);
+
   final CachedPages pages;
   final PendingSizes pending;
   final ShieldedReads shielded = new ShieldedReads();
@@ -24,6 +30,9 @@ final class CachedFile {
 
   private final ReentrantLock lock = Scheduler.current().newLock();
   private final ShortReads shortReads;
+
+  /** Of mapped pages, until those are invalidated if a recall has left them out. */
+  private final Set<CompletableFuture<Void>> writeBacks = ConcurrentHashMap.newKeySet();
 
   private final AtomicInteger handles = new AtomicInteger();
   private final AtomicInteger writers = new AtomicInteger();
@@ -141,6 +150,23 @@ final class CachedFile {
     }
     awaitTurn(() -> ask(reads -> reads.tryBeginChange(request, now())));
     return () -> tell(reads -> reads.endChange(request, now()));
+  }
+
+  Change beginWriteBack() {
+    CompletableFuture<Void> over = new CompletableFuture<>();
+    writeBacks.add(over);
+    return () -> {
+      writeBacks.remove(over);
+      over.complete(null);
+    };
+  }
+
+  /** The caller of msync must not read a page that lacks the bytes with which it was merged. */
+  void awaitWriteBacks() {
+    if (!writeBacks.isEmpty()) {
+      var all = CompletableFuture.allOf(writeBacks.toArray(CompletableFuture<?>[]::new));
+      Waiting.upTo(all, WRITE_BACK_WAIT_MAX);
+    }
   }
 
   /** The change in flight is a truncation, whose response sets this size. */

@@ -110,11 +110,13 @@ final class FileWrites {
   void ofMapping(KernelFiles.Write write) {
     IoRequest request = write.request();
     var origin = new ShortReads.Origin(request.thread(), CachedFile.now());
-    try (var _ = kernel.locked(request)) {
-      boolean _ = request.response().transferred(store(write, true));
-    }
-    if (!vfs.mayKeepContent(request.inode(), origin.receivedNanos())) {
-      kernel.dropBriefly(request.inode(), request.offset(), request.end());
+    try (var _ = files.get(request.inode()).beginWriteBack()) {
+      try (var _ = kernel.locked(request)) {
+        boolean _ = request.response().transferred(store(write, true));
+      }
+      if (!vfs.mayKeepContent(request.inode(), origin.receivedNanos())) {
+        kernel.dropBriefly(request.inode(), request.offset(), request.end());
+      }
     }
   }
 

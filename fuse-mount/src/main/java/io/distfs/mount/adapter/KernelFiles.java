@@ -313,6 +313,10 @@ public final class KernelFiles implements AutoCloseable {
   /** fsync(2), fdatasync(2). */
   public void sync(OpenFile file, boolean dataOnly) {
     writes.reportLosses(file, () -> vfs.sync(file, dataOnly));
+    CachedFile cached = files.find(file.inode());
+    if (cached != null) {
+      cached.awaitWriteBacks();
+    }
   }
 
   /**

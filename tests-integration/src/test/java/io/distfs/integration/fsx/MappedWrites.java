@@ -89,11 +89,12 @@ record MappedWrites(SharedFile file, List<FileView> views, RandomGenerator rando
     random.nextBytes(bytes);
     boolean isCall = random.nextInt(6) == 0;
     file.log(mapper.view(), (isCall ? "pwrite " : "store ") + range);
-    long count =
-        isCall
-            ? Data.pwrite(mapper.fd(), bytes, range.offset())
-            : new Mapping(mapper.mapping().memory().asSlice(at, length)).put(bytes);
-    Mismatch.requireEqual("the count", length, count);
+    if (isCall) {
+      Mismatch.requireEqual("the count", length, Data.pwrite(mapper.fd(), bytes, range.offset()));
+    } else {
+      // Not Mapping.put, which pins the pages: an invalidation would not wait for its copy.
+      mapper.mapping().memory().asSlice(at, length).asByteBuffer().put(bytes);
+    }
     file.changed(mapper.view(), oracle -> oracle.write(range.offset(), bytes));
   }
 }
