@@ -152,6 +152,7 @@ final class CachedFile {
     return () -> tell(reads -> reads.endChange(request, now()));
   }
 
+  @SuppressWarnings("UndefinedEquals") // by identity
   Change beginWriteBack() {
     CompletableFuture<Void> over = new CompletableFuture<>();
     writeBacks.add(over);
