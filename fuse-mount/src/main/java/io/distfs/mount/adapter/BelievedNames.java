@@ -53,12 +53,12 @@ public final class BelievedNames {
   }
 
   /** Whether the name of something of that type may be believed. */
-  boolean isBelieved(FileType type) {
+  public boolean isBelieved(FileType type) {
     return !locksUsed || type == FileType.DIRECTORY;
   }
 
   /** Whether it may be believed that a name does not exist. */
-  boolean isAbsenceBelieved() {
+  public boolean isAbsenceBelieved() {
     return !locksUsed;
   }
 

@@ -78,7 +78,7 @@ public final class DirectoryNodes {
    *
    * @param delayNanos how long the response must wait for cached data of other nodes to expire
    */
-  record Placement(long node, long delayNanos) {}
+  public record Placement(long node, long delayNanos) {}
 
   /** For a mount whose kernel knows only the root. */
   public DirectoryNodes(FuseSettings settings) {
@@ -147,7 +147,7 @@ public final class DirectoryNodes {
   }
 
   /** A thread has looked a directory up, or created it. Counts one reference. */
-  Placement lookedUp(long parent, InodeId inode, int thread) {
+  public Placement lookedUp(long parent, InodeId inode, int thread) {
     lock.lock();
     try {
       long now = nanoClock.getAsLong();
@@ -165,7 +165,7 @@ public final class DirectoryNodes {
   }
 
   /** A listing contains a directory; the kernel ignores a failed move. Counts one reference. */
-  long listed(long parent, InodeId inode) {
+  public long listed(long parent, InodeId inode) {
     lock.lock();
     try {
       Node node = tracked(inode, ids.node(inode), parent).nearest(parent);
@@ -178,7 +178,7 @@ public final class DirectoryNodes {
   }
 
   /** The kernel gets a directory's node without a name, for a file handle. Counts one reference. */
-  void referenced(long nodeId) {
+  public void referenced(long nodeId) {
     referenced(nodeId, NodeIds.NONE);
   }
 
@@ -239,7 +239,7 @@ public final class DirectoryNodes {
   /**
    * Whether the kernel may cache a directory's attributes or one of its entries; notes it if so.
    */
-  boolean admitsCaching(InodeId inode) {
+  public boolean admitsCaching(InodeId inode) {
     lock.lock();
     try {
       KernelDirectory directory = directories.get(inode);

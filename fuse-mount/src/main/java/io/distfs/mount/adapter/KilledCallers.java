@@ -93,7 +93,7 @@ public final class KilledCallers implements AutoCloseable {
     private volatile long signalled;
 
     /** Whether the caller of the current request has been freed without its result. */
-    boolean isAbandoned() {
+    public boolean isAbandoned() {
       return unique != 0 && abandoned == unique;
     }
 

@@ -10,11 +10,11 @@ public final class OpenFlags {
   public static final int O_DSYNC = 010000;
 
   /** The bit that O_SYNC has beside O_DSYNC: attributes are to be durable as well. */
-  static final int O_SYNC_ONLY = 04000000;
+  public static final int O_SYNC_ONLY = 04000000;
 
-  static final int O_CREAT = 0100;
+  public static final int O_CREAT = 0100;
   public static final int O_TRUNC = 01000;
-  static final int O_DIRECT = RawFile.O_DIRECT;
+  public static final int O_DIRECT = RawFile.O_DIRECT;
 
   private static final int O_ACCMODE = 3;
   private static final int O_RDONLY = 0;
@@ -26,12 +26,12 @@ public final class OpenFlags {
     return (flags & O_ACCMODE) == O_RDONLY;
   }
 
-  static boolean isWriteOnly(int flags) {
+  public static boolean isWriteOnly(int flags) {
     return (flags & O_ACCMODE) == O_WRONLY;
   }
 
   /** Whether any of the wanted bits is set. */
-  static boolean has(int flags, int wanted) {
+  public static boolean has(int flags, int wanted) {
     return (flags & wanted) != 0;
   }
 }

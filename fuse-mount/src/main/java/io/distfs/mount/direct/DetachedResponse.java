@@ -2,7 +2,7 @@ package io.distfs.mount.direct;
 
 import static io.distfs.mount.direct.KernelStructs.WRITE_OUT;
 
-import io.distfs.mount.adapter.MappedIo;
+import io.distfs.mount.pagecache.MappedIo;
 import io.distfs.shared.error.Errno;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

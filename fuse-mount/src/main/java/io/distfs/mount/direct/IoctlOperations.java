@@ -6,7 +6,7 @@ import static io.distfs.mount.direct.KernelStructs.at;
 
 import io.distfs.client.vfs.Vfs;
 import io.distfs.mount.adapter.FlagIoctls;
-import io.distfs.mount.adapter.KernelFiles;
+import io.distfs.mount.pagecache.KernelFiles;
 import io.distfs.shared.id.InodeId;
 
 /** ioctl(2): those for inode flags. Thread-safe. */

@@ -3,7 +3,7 @@ package io.distfs.mount.direct;
 import io.distfs.client.vfs.NamelessReferences;
 import io.distfs.client.vfs.Vfs;
 import io.distfs.client.vfs.Vfs.OpenFile;
-import io.distfs.mount.adapter.KernelFiles;
+import io.distfs.mount.pagecache.KernelFiles;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.AttributeChange;

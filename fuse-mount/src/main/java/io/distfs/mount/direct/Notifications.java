@@ -11,9 +11,9 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import io.distfs.client.call.Waiting;
 import io.distfs.mount.adapter.DirectoryNodes;
-import io.distfs.mount.adapter.KernelCache;
 import io.distfs.mount.adapter.NotificationPool;
-import io.distfs.mount.adapter.SizeNotification;
+import io.distfs.mount.pagecache.KernelCache;
+import io.distfs.mount.pagecache.SizeNotification;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;

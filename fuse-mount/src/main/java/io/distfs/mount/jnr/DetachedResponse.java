@@ -1,7 +1,7 @@
 package io.distfs.mount.jnr;
 
 import io.distfs.client.vfs.Vfs;
-import io.distfs.mount.adapter.MappedIo;
+import io.distfs.mount.pagecache.MappedIo;
 import io.distfs.shared.error.Errno;
 import java.lang.foreign.Arena;
 import java.lang.foreign.ValueLayout;

@@ -1,6 +1,6 @@
 package io.distfs.mount.jnr;
 
-import io.distfs.mount.adapter.Beliefs;
+import io.distfs.mount.pagecache.Beliefs;
 import io.distfs.shared.fs.Attributes;
 
 /**

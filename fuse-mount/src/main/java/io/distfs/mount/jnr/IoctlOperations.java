@@ -2,7 +2,7 @@ package io.distfs.mount.jnr;
 
 import io.distfs.client.vfs.Vfs;
 import io.distfs.mount.adapter.FlagIoctls;
-import io.distfs.mount.adapter.KernelFiles;
+import io.distfs.mount.pagecache.KernelFiles;
 import io.distfs.shared.id.InodeId;
 
 /** ioctl(2): those for inode flags. Thread-safe. */

@@ -1,8 +1,8 @@
 package io.distfs.mount.jnr;
 
 import io.distfs.mount.adapter.DirectoryNodes;
-import io.distfs.mount.adapter.KernelCache;
-import io.distfs.mount.adapter.SizeNotification;
+import io.distfs.mount.pagecache.KernelCache;
+import io.distfs.mount.pagecache.SizeNotification;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.id.InodeId;
 import java.util.concurrent.locks.ReentrantReadWriteLock;

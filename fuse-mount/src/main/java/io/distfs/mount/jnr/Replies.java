@@ -3,7 +3,7 @@ package io.distfs.mount.jnr;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.distfs.client.call.CompoundCall;
 import io.distfs.client.trace.CallTrace;
-import io.distfs.mount.adapter.Beliefs;
+import io.distfs.mount.pagecache.Beliefs;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;

@@ -83,7 +83,8 @@ class SchedulerHomeTest {
               "io.distfs.server..",
               "io.distfs.client..",
               "io.distfs.backup..",
-              "io.distfs.mount.adapter..")
+              "io.distfs.mount.adapter..",
+              "io.distfs.mount.pagecache..")
           .and(DescribedPredicate.describe("are not exempt", type -> !isExempt(type.getName())));
 
   private static final DescribedPredicate<JavaAccess<?>> BYPASSES =

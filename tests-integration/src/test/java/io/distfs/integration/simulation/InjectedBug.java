@@ -67,23 +67,24 @@ record InjectedBug(String name, List<SourceEdit> edits, Supplier<ServerParts> pa
         inSource(
             "A_WRITE_ZEROES_THE_BYTES_OF_ANOTHER_MOUNT",
             List.of(
-                inAdapter("PageReads", "!file.hasWriters()", "true"),
-                inAdapter("CachedPages", "exposed.add(Math.max(offset, sizeMin), end);", ""))),
+                inPageCache("PageReads", "!file.hasWriters()", "true"),
+                inPageCache("CachedPages", "exposed.add(Math.max(offset, sizeMin), end);", ""))),
         inSource(
             "AN_OVERTAKEN_READ_IS_PADDED_WITH_ZEROS",
-            List.of(inAdapter("PageReads", "isOvertaken ? isRepeatable()", "isOvertaken ? false"))),
+            List.of(
+                inPageCache("PageReads", "isOvertaken ? isRepeatable()", "isOvertaken ? false"))),
         inSource(
             "A_REFUSED_WRITE_STAYS_READABLE",
-            List.of(inAdapter("FileWrites", "isWrong = true", "isWrong = false"))),
+            List.of(inPageCache("FileWrites", "isWrong = true", "isWrong = false"))),
         inSource(
             "AN_APPEND_STAYS_AT_THE_CACHED_SIZE",
             List.of(
-                inAdapter(
+                inPageCache(
                     "FileWrites", "isWrong = isMisplaced(write, origin)", "isWrong = false"))),
         inSource(
             "A_RECALL_LEAVES_THE_PAGES",
             List.of(
-                inAdapter(
+                inPageCache(
                     "LeasedKernel",
                     "kernel.dropPages(inode, 0, PageSet.END)",
                     "kernel.drop(inode, false)"))));
@@ -158,8 +159,8 @@ record InjectedBug(String name, List<SourceEdit> edits, Supplier<ServerParts> pa
                     "getOrDefault(session, Long.MAX_VALUE)"))));
   }
 
-  private static SourceEdit inAdapter(String type, String text, String by) {
-    return new SourceEdit("fuse-mount", "mount/adapter/" + type, text, by);
+  private static SourceEdit inPageCache(String type, String text, String by) {
+    return new SourceEdit("fuse-mount", "mount/pagecache/" + type, text, by);
   }
 
   private static List<InjectedBug> ofSuccession() {

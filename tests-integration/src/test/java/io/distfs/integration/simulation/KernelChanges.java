@@ -4,7 +4,7 @@ import static io.distfs.integration.simulation.KernelInode.PAGE;
 import static io.distfs.integration.simulation.SimulatedKernel.ROOT;
 
 import io.distfs.integration.simulation.KernelInode.Page;
-import io.distfs.mount.adapter.KernelFiles;
+import io.distfs.mount.pagecache.KernelFiles;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.AttributeChange;
 import java.util.ArrayList;

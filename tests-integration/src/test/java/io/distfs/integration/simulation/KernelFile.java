@@ -6,9 +6,9 @@ import static io.distfs.integration.simulation.SimulatedKernel.ROOT;
 import static io.distfs.integration.simulation.SimulatedKernel.TRUNCATE;
 
 import io.distfs.client.vfs.Vfs;
-import io.distfs.mount.adapter.IoRequest;
-import io.distfs.mount.adapter.KernelFiles;
-import io.distfs.mount.adapter.MappedIo;
+import io.distfs.mount.pagecache.IoRequest;
+import io.distfs.mount.pagecache.KernelFiles;
+import io.distfs.mount.pagecache.MappedIo;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.FileLock;

@@ -3,8 +3,8 @@ package io.distfs.integration.simulation;
 import static io.distfs.integration.simulation.KernelInode.PAGE;
 
 import io.distfs.integration.simulation.KernelInode.Page;
-import io.distfs.mount.adapter.PageCallers.Sleep;
-import io.distfs.mount.adapter.PageCallers.State;
+import io.distfs.mount.pagecache.PageCallers.Sleep;
+import io.distfs.mount.pagecache.PageCallers.State;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import java.io.ByteArrayOutputStream;

@@ -1,0 +1,151 @@
+package io.distfs.mount.pagecache;
+
+import io.distfs.client.call.Waiting;
+import io.distfs.client.vfs.Vfs;
+import io.distfs.mount.adapter.BelievedNames;
+import io.distfs.mount.adapter.DirectoryNodes;
+import io.distfs.mount.adapter.FuseSettings;
+import io.distfs.shared.fs.Attributes;
+import io.distfs.shared.fs.FileType;
+import io.distfs.shared.id.InodeId;
+import java.time.Duration;
+
+/**
+ * How long the kernel may answer by itself with what it is told: for its time-outs, and under
+ * leases never for longer than the mount itself may. Thread-safe.
+ */
+public final class Beliefs {
+  private final Vfs vfs;
+  private final long attributeNanos;
+  private final long entryNanos;
+  private final boolean unshared;
+  private final BelievedNames names;
+  private final ToldNames told;
+  private final CachedFiles files;
+  private final KernelNotifier kernel;
+  private final DirectoryNodes directories;
+
+  /** The node ID of an entry in a response, and how long its name and attributes stay valid. */
+  public record Entry(long node, long entryNanos, long attributeNanos) {}
+
+  /** Where it notes the names and sizes that the kernel is told. */
+  record Ledgers(ToldNames names, CachedFiles files, KernelNotifier kernel) {}
+
+  Beliefs(
+      Vfs vfs,
+      FuseSettings settings,
+      BelievedNames names,
+      Ledgers ledgers,
+      DirectoryNodes directories) {
+    this.directories = directories;
+    this.vfs = vfs;
+    this.attributeNanos = settings.attributeTimeout().toNanos();
+    this.entryNanos = settings.entryTimeout().toNanos();
+    this.unshared = settings.unshared();
+    this.names = names;
+    this.told = ledgers.names;
+    this.files = ledgers.files;
+    this.kernel = ledgers.kernel;
+  }
+
+  /** Attributes for a thread. */
+  public long attributeNanos(int thread, Attributes attributes) {
+    noteSize(thread, attributes);
+    return attributeNanos(attributes, believedNanos(attributes));
+  }
+
+  private long attributeNanos(Attributes attributes, long believedNanos) {
+    return !isDirectory(attributes) || directories.admitsCaching(attributes.inode())
+        ? Math.min(attributeNanos, believedNanos)
+        : 0;
+  }
+
+  /** What a thread has looked up or created in the parent node. May wait for a second. */
+  public Entry lookedUp(long parent, int thread, Attributes attributes) {
+    return entry(parent, thread, node(parent, thread, attributes), attributes, false);
+  }
+
+  /** As {@link #lookedUp}, for what the kernel must not cache. */
+  public Entry uncached(long parent, int thread, Attributes attributes) {
+    noteSize(thread, attributes);
+    return new Entry(node(parent, thread, attributes), 0, 0);
+  }
+
+  private long node(long parent, int thread, Attributes attributes) {
+    if (!isDirectory(attributes)) {
+      return directories.ids().node(attributes.inode());
+    }
+    DirectoryNodes.Placement placement = directories.lookedUp(parent, attributes.inode(), thread);
+    if (placement.delayNanos() > 0) {
+      Waiting.pause(Duration.ofNanos(placement.delayNanos()));
+    }
+    return placement.node();
+  }
+
+  /** An entry of a listing, which is always cached: a program that lists files uses them next. */
+  public Entry listed(long parent, int thread, Attributes attributes) {
+    long node =
+        isDirectory(attributes)
+            ? directories.listed(parent, attributes.inode())
+            : directories.ids().node(attributes.inode());
+    return entry(parent, thread, node, attributes, true);
+  }
+
+  /** The node that a file handle names, or its parent. */
+  public Entry byHandle(long node, int thread, Attributes attributes) {
+    if (isDirectory(attributes)) {
+      directories.referenced(node);
+    }
+    noteSize(thread, attributes);
+    return new Entry(node, 0, attributeNanos(attributes, nanosWithName(attributes, false)));
+  }
+
+  private Entry entry(long parent, int thread, long node, Attributes attributes, boolean isListed) {
+    FileType type = attributes.type();
+    boolean isNamed =
+        (isListed || names.isBelieved(type) || vfs.hasLeases())
+            && told.isBelieved(type)
+            && directories.admitsCaching(directories.ids().inode(parent));
+    noteSize(thread, attributes);
+    long believed = nanosWithName(attributes, isNamed);
+    return new Entry(
+        node, isNamed ? Math.min(entryNanos, believed) : 0, attributeNanos(attributes, believed));
+  }
+
+  /** A size that a truncation has overtaken would expose the padding of the last page. */
+  private void noteSize(int thread, Attributes attributes) {
+    if (!files.told(thread, attributes)) {
+      kernel.attributesChanged(attributes.inode()); // so the kernel does not cache the response
+    }
+  }
+
+  private static boolean isDirectory(Attributes attributes) {
+    return attributes.type() == FileType.DIRECTORY;
+  }
+
+  /**
+   * For how long attributes that come with a name may be believed, and the name if it may. Whoever
+   * gives the lease back meanwhile finds this among what was told, or is noticed here.
+   */
+  private long nanosWithName(Attributes attributes, boolean isNamed) {
+    long believed = believedNanos(attributes);
+    if (believed == 0 || believed == Long.MAX_VALUE) {
+      return believed;
+    }
+    told.add(attributes.inode(), isNamed);
+    return believedNanos(attributes);
+  }
+
+  /** That a name does not exist in a directory. */
+  public long absenceNanos(InodeId parent) {
+    return names.isAbsenceBelieved()
+            && (unshared || !vfs.hasLeases())
+            && directories.admitsCaching(parent)
+        ? entryNanos
+        : 0;
+  }
+
+  private long believedNanos(Attributes attributes) {
+    return unshared ? Long.MAX_VALUE : vfs.believedNanos(attributes);
+  }
+}

@@ -1,0 +1,56 @@
+package io.distfs.mount.pagecache;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distfs.shared.fs.FileType;
+import io.distfs.shared.id.InodeId;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+/** For how long the kernel may still believe names, and when it is to believe none. */
+class ToldNamesTest {
+  private static final InodeId ONE = new InodeId(1);
+  private static final InodeId OTHER = new InodeId(2);
+  private final AtomicLong clock = new AtomicLong(-50);
+  private final ToldNames names = new ToldNames(100, clock::get);
+
+  @Test
+  void aNameIsBelievedFromWhenItWasToldLast() {
+    assertThat(names.waitNanos(ONE)).isZero();
+    names.add(ONE, true);
+    clock.addAndGet(70);
+    assertThat(names.waitNanos(ONE)).isEqualTo(30);
+    names.add(ONE, true);
+    clock.addAndGet(70);
+    names.add(OTHER, true);
+    assertThat(names.waitNanos(ONE)).isEqualTo(30);
+    clock.addAndGet(31);
+    assertThat(names.waitNanos(ONE)).isZero();
+    assertThat(names.waitNanos(OTHER)).isEqualTo(69);
+  }
+
+  @Test
+  void whatIsToldWithoutANameMayBeOnItsWayAllTheSame() {
+    names.add(ONE, true);
+    clock.addAndGet(70);
+    names.add(ONE, false);
+    assertThat(names.waitNanos(ONE)).isEqualTo(30);
+    clock.addAndGet(70);
+    assertThat(names.waitNanos(ONE)).isZero();
+    assertThat(names.isFresh(ONE)).isTrue();
+    clock.addAndGet(31);
+    assertThat(names.isFresh(ONE)).isFalse();
+  }
+
+  @Test
+  void whoHasWaitedOnceDoesNotWaitAgain() {
+    assertThat(names.isBelieved(FileType.REGULAR)).isTrue();
+    names.add(ONE, true);
+    assertThat(names.waitNanos(ONE)).isPositive();
+    assertThat(names.isBelieved(FileType.REGULAR)).isFalse();
+    assertThat(names.isBelieved(FileType.DIRECTORY)).isTrue();
+    clock.addAndGet(TimeUnit.MINUTES.toNanos(1));
+    assertThat(names.isBelieved(FileType.REGULAR)).isTrue();
+  }
+}
