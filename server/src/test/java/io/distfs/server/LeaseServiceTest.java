@@ -114,16 +114,6 @@ class LeaseServiceTest {
   }
 
   @Test
-  void anOlderClientsPrefetchOfTheNextChangeGetsEnodata() {
-    start(1);
-    LeasingClient asker = cluster.newMount();
-    Query next = new Query.AfterNextChange(new Query.ReadDirectory(InodeId.ROOT, 0, 128, false));
-    assertThatThrownBy(() -> asker.query(next))
-        .isInstanceOfSatisfying(
-            FsException.class, e -> assertThat(e.errno()).isEqualTo(Errno.ENODATA));
-  }
-
-  @Test
   void whatIsHeldUpDoesNotHoldUpOthersOfTheSameMountForLong() {
     start(1);
     LeasingClient reader = cluster.newMount();

@@ -1,6 +1,5 @@
 package io.distfs.client.admin;
 
-import io.distfs.client.call.QueryNegotiation;
 import io.distfs.client.machine.Machine;
 import io.distfs.client.machine.ServersHere;
 import io.distfs.client.vfs.ClientSettings;
@@ -86,7 +85,6 @@ public final class AdminClient implements AutoCloseable {
 
   private final List<HostPort> servers;
   private final NettyRpcClient rpc;
-  private final QueryNegotiation negotiation = new QueryNegotiation(this::queryAsGiven);
 
   private final Machine machine;
 
@@ -344,10 +342,6 @@ public final class AdminClient implements AutoCloseable {
   }
 
   Answer query(Query query) {
-    return negotiation.ask(query);
-  }
-
-  private Answer queryAsGiven(Query query) {
     Answer answer = askPatiently(query);
     if (answer instanceof Answer.Refused refused) {
       throw new FsException(refused.errno(), "refused: " + query);

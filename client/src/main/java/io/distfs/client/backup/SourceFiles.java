@@ -81,11 +81,7 @@ record SourceFiles(ToolClient client) {
     for (long at = 0; at < file.size(); ) {
       FileMap map =
           ((Answer.Map)
-                  client
-                      .metadata()
-                      .query(
-                          new Query.GetFileMap(file.inode(), at, file.size() - at)
-                              .includingLocations()))
+                  client.metadata().query(new Query.GetFileMap(file.inode(), at, file.size() - at)))
               .map();
       for (Segment segment : map.segments()) {
         if (segment.offset() > to) {

@@ -310,8 +310,7 @@ public final class HeldLeases implements Validity {
         InodeId inode = lease.inode();
         ReadLease before = leases.get(inode);
         long since = before == null ? released.nanos(inode) : before.sinceNanos;
-        if (lease.kind() != Lease.Kind.NAME
-            && now != null
+        if (now != null
             && generation.equals(now.generation)
             && askedNanos - now.sinceNanos >= 0
             && askedNanos - since >= 0) {

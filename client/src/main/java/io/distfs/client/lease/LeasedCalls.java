@@ -18,7 +18,6 @@ import io.distfs.shared.message.AwaitLease;
 import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Generation;
-import io.distfs.shared.message.LeasedKeepAlive;
 import io.distfs.shared.message.LeasedOutcome;
 import io.distfs.shared.message.LeasedQuery;
 import io.distfs.shared.message.Mutation;
@@ -111,8 +110,7 @@ public final class LeasedCalls implements MetaCalls {
     }
     Query sent =
         switch (query) {
-          case Query.GetFileMaps _ ->
-              new Query.GetFileMaps(clean, writes.hasHint(LeasedKeepAlive.Hint.RESILIENCE));
+          case Query.GetFileMaps _ -> new Query.GetFileMaps(clean);
           case Query.GetListings _ -> new Query.GetListings(clean);
           case Query.GetNames _ -> new Query.GetNames(clean);
           case Query.GetInodes _ -> new Query.GetInodes(clean);

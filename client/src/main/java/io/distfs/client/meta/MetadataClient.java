@@ -4,7 +4,6 @@ import io.distfs.client.call.Background;
 import io.distfs.client.call.Cancellation;
 import io.distfs.client.call.CompoundCall;
 import io.distfs.client.call.MetaCalls;
-import io.distfs.client.call.QueryNegotiation;
 import io.distfs.client.call.ServerCalls;
 import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.ClientClock;
@@ -84,7 +83,6 @@ public final class MetadataClient implements AutoCloseable {
   private static final int TICK_MILLIS = 50;
 
   private final Questions questions;
-  private final QueryNegotiation negotiation;
   private final ClientClock clock;
   private final Duration deadline;
   private final boolean isSoft;
@@ -153,7 +151,6 @@ public final class MetadataClient implements AutoCloseable {
     this.outage = new Outage(clock, isHard() ? HARD_OUTAGE : deadline);
     this.leaders = new LeaderFinder(calls, settings.servers(), outage);
     this.questions = new Questions(asked, leaders, clock, deadline);
-    this.negotiation = new QueryNegotiation(questions::ask);
     this.lockWaiter = new LockWaiter(calls, leaders, clock);
     this.background = new Background();
     this.timer = Scheduler.current().newTimer(ThreadKind.DAEMON, "distfs-client-timer");
@@ -479,7 +476,7 @@ public final class MetadataClient implements AutoCloseable {
    * time is not over.
    */
   public Answer queryPatiently(Query query) {
-    return negotiation.ask(query);
+    return questions.ask(query);
   }
 
   /** Carries out a mutation and waits for its {@link #decision}, whose errno is thrown. */

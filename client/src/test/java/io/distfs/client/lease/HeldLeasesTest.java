@@ -71,7 +71,7 @@ class HeldLeasesTest {
     long asked = clock.nanos();
     answer(FIRST, asked, Lease.Kind.READ);
     clock.advance(Duration.ofNanos(1));
-    answer(FIRST, clock.nanos(), Lease.Kind.NAME);
+    held.answered(FIRST, List.of(), List.of(INODE), clock.nanos());
     assertThat(held.holds(INODE, asked)).isFalse();
     assertThat(held.holds(INODE, clock.nanos())).isFalse();
   }

@@ -79,9 +79,6 @@ public final class LeasingCluster extends FakeCluster implements LeaseCalls {
   /** What the last question said of its generation. */
   public volatile Generation sureOf = Generation.NONE;
 
-  /** Whether the root's leases come with a number, as from a server of version 0.1.0. */
-  public volatile boolean lends;
-
   /** Whether outcomes bring no lease of the root, as where it changes hands each time. */
   public volatile boolean passesOn;
 
@@ -163,15 +160,7 @@ public final class LeasingCluster extends FakeCluster implements LeaseCalls {
       return List.of();
     }
     told.forEach(inode -> holders.computeIfAbsent(inode, _ -> new HashSet<>()).add(by));
-    return told.stream().map(inode -> lease(by, inode)).toList();
-  }
-
-  private Lease lease(SessionId by, InodeId inode) {
-    if (!lends || !inode.equals(InodeId.ROOT)) {
-      return new Lease(inode, Lease.Kind.READ);
-    }
-    recalled.put(++lastNumber, new Holding(by, inode));
-    return Lease.lent(inode, lastNumber);
+    return told.stream().map(inode -> new Lease(inode, Lease.Kind.READ)).toList();
   }
 
   @Override

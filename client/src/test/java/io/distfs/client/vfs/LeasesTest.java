@@ -98,9 +98,8 @@ class LeasesTest {
   }
 
   @Test
-  void alternatingClientsStayCoherentUnderAnOlderServersNumberedLeases() {
+  void alternatingClientsStayCoherent() {
     takeLeases();
-    cluster.lends = true;
     cluster.passesOn = true;
     for (int turn = 0; turn < 60; turn++) {
       TestClient next = turn % 2 == 0 ? one : other;

@@ -17,7 +17,6 @@ import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.fs.FileMap;
 import io.distfs.shared.fs.InlineSegment;
-import io.distfs.shared.fs.Location;
 import io.distfs.shared.fs.Segment;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
@@ -54,7 +53,7 @@ final class FileMapReader {
       if (inode == null || inode.orphanSequence != 0 || !(inode.isRegular() || inode.isSymlink())) {
         continue;
       }
-      FileMap map = fromStart(records, inode, query.withLocations());
+      FileMap map = fromStart(records, inode);
       bytes += map.heapBytes();
       if (bytes > Query.GetFileMaps.BYTES_MAX) {
         break;
@@ -77,12 +76,12 @@ final class FileMapReader {
     return new Answer.Maps(maps);
   }
 
-  private static FileMap fromStart(Records records, Inode inode, boolean withLocations) {
+  private static FileMap fromStart(Records records, Inode inode) {
     if (inode.isSymlink()) {
       Segment target = new InlineSegment(0, inode.target);
       return new FileMap(inode.attributes(), List.of(target), List.of(), Long.MAX_VALUE);
     }
-    Query.GetFileMap whole = new Query.GetFileMap(inode.id, 0, Long.MAX_VALUE, true, withLocations);
+    Query.GetFileMap whole = new Query.GetFileMap(inode.id, 0, Long.MAX_VALUE);
     return map(records, inode, whole, Query.GetFileMaps.SEGMENTS_MAX);
   }
 
@@ -102,12 +101,7 @@ final class FileMapReader {
             break;
           }
           if (segment instanceof Extent extent) {
-            BlockInfo block =
-                blocks.computeIfAbsent(
-                    extent.block(), id -> info(records, id, query.withLocations()));
-            // An older client would return the compressed bytes as the file's.
-            Refusal.when(
-                block.encoding().isCompressed() && !query.withCompressed(), Errno.EOPNOTSUPP);
+            BlockInfo block = blocks.computeIfAbsent(extent.block(), id -> info(records, id));
             segments.add(
                 new Extent(extent.offset(), extent.length(), block.block(), extent.blockOffset()));
           } else {
@@ -140,14 +134,14 @@ final class FileMapReader {
     return List.copyOf(byId.values());
   }
 
-  /** Readers see neither aliases nor the dedup flag, so older clients read deduplicated files. */
-  private static BlockInfo info(Records records, BlockId block, boolean withLocations) {
+  /** Readers see neither aliases nor the dedup flag. */
+  private static BlockInfo info(Records records, BlockId block) {
     BlockRecord record = records.referenced(block);
     BlockInfo info = record.info();
     if (info.location().isMoved()) {
       List<ServerId> gateways =
           Gateways.of(info, records.clusterMap(), ServerStates.read(records.reader()));
-      info = info.at(withLocations ? info.location() : Location.REPLICATED, gateways);
+      info = info.at(info.location(), gateways);
     }
     return info.withEncoding(info.encoding().withDedup(false));
   }

@@ -57,7 +57,6 @@ public final class NamespaceReader {
         case Query.Lookup lookup -> DirectoryReader.lookup(records, lookup);
         case Query.GetAttributes get -> new Answer.Node(records.require(get.inode()).attributes());
         case Query.ReadDirectory read -> DirectoryReader.list(records, read);
-        case Query.AfterNextChange next -> DirectoryReader.list(records, next.read());
         case Query.ReadDirectories read -> DirectoryReader.listAll(records, read);
         case Query.ChangedDirectories changed -> ChangeReader.read(records.reader(), changed);
         case Query.GetListings get -> DirectoryReader.listSmall(records, get.inodes(), true);
@@ -72,7 +71,7 @@ public final class NamespaceReader {
             UnflushedMounts.after(records.reader(), list.after(), _ -> true);
         case Query.GetScope _ -> throw new Refusal(Errno.ENODATA);
         case Query.ListSnapshots list -> new StoredSnapshots(records.reader()).list(list);
-        case Query.RoomFor room -> withSettings(room, rooms.apply(RoomReader.read(records, room)));
+        case Query.RoomFor room -> withSettings(rooms.apply(RoomReader.read(records, room)));
         case Query.GetUsage get ->
             new StoredUsage(records.reader()).get(get.inode(), statistics(space).statistics());
         case Query.ListQuotas list ->
@@ -97,8 +96,8 @@ public final class NamespaceReader {
     }
   }
 
-  private Answer withSettings(Query.RoomFor query, Answer answer) {
-    return query.withSettings() && answer instanceof Answer.Room room
+  private Answer withSettings(Answer answer) {
+    return answer instanceof Answer.Room room
         ? new Answer.Room(
             room.spareBytes(), room.newBytes(), new StoredSettings(records.reader()).hasAny())
         : answer;

@@ -93,7 +93,7 @@ public final class ScopedReader {
     if (query instanceof Query.Prefetch prefetch) {
       List<InodeId> kept = need.inodes().stream().filter(passes).map(Need.Target::inode).toList();
       return switch (prefetch) {
-        case Query.GetFileMaps get -> new Query.GetFileMaps(kept, get.withLocations());
+        case Query.GetFileMaps _ -> new Query.GetFileMaps(kept);
         case Query.GetListings _ -> new Query.GetListings(kept);
         case Query.GetNames _ -> new Query.GetNames(kept);
         case Query.GetInodes _ -> new Query.GetInodes(kept);

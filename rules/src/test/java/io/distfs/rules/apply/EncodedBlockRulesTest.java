@@ -83,9 +83,7 @@ class EncodedBlockRulesTest {
   }
 
   private FileMap map() {
-    return ((Answer.Map)
-            fs.ask(new Query.GetFileMap(file, 0, Long.MAX_VALUE).includingCompressed()))
-        .map();
+    return ((Answer.Map) fs.ask(new Query.GetFileMap(file, 0, Long.MAX_VALUE))).map();
   }
 
   @Test
@@ -99,7 +97,7 @@ class EncodedBlockRulesTest {
   }
 
   @Test
-  void olderClientsReadAliasesAndAreRefusedCompressedData() {
+  void readersSeeTheOriginalOfAnAlias() {
     BlockId first = write(0, 7, BlockEncoding.PLAIN.withDedup(true));
     BlockId second = write(STORED, 7, BlockEncoding.PLAIN.withDedup(true));
     Attributes before = fs.stat(file);
@@ -110,9 +108,6 @@ class EncodedBlockRulesTest {
     assertThat(fs.store().get(Table.ALIAS, Keys.of(second.value())))
         .asHexString()
         .isEqualTo("01%016X0000000000000001".formatted(first.value()));
-    var _ = write(5000, 8, CHUNK);
-    assertThat(fs.ask(new Query.GetFileMap(file, 0, 6000)))
-        .isEqualTo(new Answer.Refused(Errno.EOPNOTSUPP));
   }
 
   @Test

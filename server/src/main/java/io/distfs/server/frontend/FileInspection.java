@@ -89,7 +89,7 @@ final class FileInspection {
   }
 
   private FileState.Layout layout(InodeId inode) {
-    if (!(query(new Query.GetFileMap(inode, 0, Long.MAX_VALUE).includingCompressed())
+    if (!(query(new Query.GetFileMap(inode, 0, Long.MAX_VALUE))
         instanceof Answer.Map(FileMap map))) {
       return FileState.Layout.EMPTY;
     }

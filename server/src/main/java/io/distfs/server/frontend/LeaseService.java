@@ -231,16 +231,11 @@ public final class LeaseService {
     if (!isServed(call.responder())) {
       return;
     }
-    if (query.query() instanceof Query.AfterNextChange) {
-      call.fail(Errno.ENODATA, "this server does not wait for the next change of a directory");
-    } else {
-      queries.ask(
-          query,
-          call,
-          (answer, told) ->
-              call.replyOrRepeat(
-                  withLeases(query.query(), answer, told), () -> query(query, call)));
-    }
+    queries.ask(
+        query,
+        call,
+        (answer, told) ->
+            call.replyOrRepeat(withLeases(query.query(), answer, told), () -> query(query, call)));
   }
 
   /** An answer with leases of what it tells. */

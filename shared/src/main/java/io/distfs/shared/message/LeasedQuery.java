@@ -16,8 +16,7 @@ public record LeasedQuery(SessionId session, Generation sureOf, Query query) {
    * The answer, and what of it may be believed for longer.
    *
    * @param generation in which the leases count
-   * @param leases of inodes that the answer tells of, {@link Lease.Kind#NAME} or {@link
-   *     Lease.Kind#READ}; of all others there is none
+   * @param leases read leases of inodes in the answer; of all others there is none
    */
   public record Reply(Generation generation, List<Lease> leases, Answer answer) {
     public Reply {

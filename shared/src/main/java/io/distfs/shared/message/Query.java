@@ -53,12 +53,6 @@ public sealed interface Query {
       implements Query {}
 
   /**
-   * A prefetch that clients of version 0.1.0 send when two mounts alternate in a directory. The
-   * leader responds with ENODATA, and those clients then read the directory when they need it.
-   */
-  record AfterNextChange(ReadDirectory read) implements Query {}
-
-  /**
    * The first pages of several directories, with attributes: of as many from the first on as one
    * answer takes, and not past one that is refused. Answer {@link Answer.Listings}, or the refusal
    * of the first.
@@ -73,7 +67,7 @@ public sealed interface Query {
 
   /**
    * A query whose response no caller needs yet. Under leases it neither recalls nor waits: the
-   * leader omits whatever it cannot lease at once. Older servers respond with EBADMSG.
+   * leader omits whatever it cannot lease at once.
    */
   sealed interface Prefetch extends Query {
     /** The inodes to read, most urgent first. */
@@ -84,7 +78,7 @@ public sealed interface Query {
    * The whole maps of regular files and symlinks: {@link Answer.Maps}. Omits missing inodes, other
    * types, and files that exceed a limit.
    */
-  record GetFileMaps(List<InodeId> inodes, boolean withLocations) implements Prefetch {
+  record GetFileMaps(List<InodeId> inodes) implements Prefetch {
     /** Most inodes in one query. */
     public static final int INODES_MAX = 256;
 
@@ -96,11 +90,6 @@ public sealed interface Query {
 
     public GetFileMaps {
       inodes = List.copyOf(inodes);
-    }
-
-    /** Moved blocks pass for replicated ones, as in {@link GetFileMap}. */
-    public GetFileMaps(List<InodeId> inodes) {
-      this(inodes, false);
     }
   }
 
@@ -143,32 +132,8 @@ public sealed interface Query {
   /** listxattr: answer {@link Answer.Names}. */
   record ListXattrs(InodeId inode) implements Query {}
 
-  /**
-   * Where a range of a regular file lies: answer {@link Answer.Map}.
-   *
-   * @param withCompressed false, as older clients send it, gets EOPNOTSUPP for a range with a
-   *     compressed block
-   * @param withLocations false shows a moved block as replicated on the servers that read it for
-   *     clients
-   */
-  record GetFileMap(
-      InodeId inode, long offset, long length, boolean withCompressed, boolean withLocations)
-      implements Query {
-    /** As every server understands it. */
-    public GetFileMap(InodeId inode, long offset, long length) {
-      this(inode, offset, length, false, false);
-    }
-
-    /** As servers with compression understand it. */
-    public GetFileMap includingCompressed() {
-      return new GetFileMap(inode, offset, length, true, false);
-    }
-
-    /** As servers with storage classes understand it. */
-    public GetFileMap includingLocations() {
-      return new GetFileMap(inode, offset, length, true, true);
-    }
-  }
+  /** Where a range of a regular file lies: answer {@link Answer.Map}. */
+  record GetFileMap(InodeId inode, long offset, long length) implements Query {}
 
   /**
    * Whether data may be written there: what of these ranges has no space yet, neither data nor a
@@ -177,15 +142,8 @@ public sealed interface Query {
    * data: reserved space is not lent to it.
    *
    * @param ranges 1..{@link Mutation#SEGMENTS_MAX}
-   * @param withSettings asks for {@link Answer.Room#hasSettings}; older servers respond with
-   *     EBADMSG
    */
-  record RoomFor(InodeId inode, List<ByteRange> ranges, boolean withSettings) implements Query {
-    /** As every server understands it. */
-    public RoomFor(InodeId inode, List<ByteRange> ranges) {
-      this(inode, ranges, false);
-    }
-
+  record RoomFor(InodeId inode, List<ByteRange> ranges) implements Query {
     public RoomFor {
       ranges = List.copyOf(ranges);
     }

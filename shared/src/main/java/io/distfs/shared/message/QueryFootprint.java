@@ -46,7 +46,6 @@ public record QueryFootprint(List<InodeId> inodes, Leasing leasing) {
       case Query.ListXattrs list -> one(list.inode(), Leasing.UNLESS_GONE);
       case Query.GetFileMap get -> one(get.inode(), Leasing.UNLESS_GONE);
       case Query.ReadDirectory read -> one(read.directory(), Leasing.IF_RETURNED);
-      case Query.AfterNextChange next -> of(next.read());
       case Query.ReadDirectories read ->
           new QueryFootprint(read.directories(), Leasing.IF_RETURNED);
       case Query.Prefetch prefetch -> new QueryFootprint(prefetch.inodes(), Leasing.IF_RETURNED);

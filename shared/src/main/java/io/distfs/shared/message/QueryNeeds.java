@@ -14,7 +14,6 @@ final class QueryNeeds {
       case Query.Lookup lookup -> Need.of(lookup.base(), Access.SEARCH);
       case Query.GetAttributes get -> Need.of(get.inode(), Access.STAT);
       case Query.ReadDirectory read -> Need.of(read.directory(), Access.LIST);
-      case Query.AfterNextChange next -> of(next.read());
       case Query.ReadDirectories read -> Need.of(read.directories(), Access.LIST);
       case Query.GetListings get -> Need.of(get.inodes(), Access.LIST);
       case Query.GetNames get -> Need.of(get.inodes(), Access.LIST);

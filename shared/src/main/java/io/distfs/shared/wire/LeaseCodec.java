@@ -14,14 +14,16 @@ import io.distfs.shared.message.LeasedQuery;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Bytes of what sessions with leases ask, and of replies that bring leases. Stateless. */
 public final class LeaseCodec {
-  private static final int NAME = 1;
   private static final int READ = 2;
   private static final int WRITE = 3;
-  private static final int LENT = 4;
+
+  /** Never reused: servers of 0.1.0 sent these. */
+  private static final Set<Integer> RETIRED = Set.of(1, 4);
 
   private static final int LEASE_BYTES_MIN = 9;
 
@@ -287,15 +289,7 @@ public final class LeaseCodec {
   private static void write(WireWriter writer, Lease lease) {
     IdCodec.write(writer, lease.inode());
     switch (lease.kind()) {
-      case NAME -> writer.u8(NAME);
-      case READ -> {
-        if (lease.number() == 0) {
-          writer.u8(READ);
-        } else {
-          writer.u8(LENT);
-          writer.u63("number of a lease", lease.number());
-        }
-      }
+      case READ -> writer.u8(READ);
       case WRITE -> {
         writer.u8(WRITE);
         writer.u31("named milliseconds", lease.namedMillis(), Integer.MAX_VALUE);
@@ -303,24 +297,15 @@ public final class LeaseCodec {
     }
   }
 
-  private static long readNumber(WireReader reader) {
-    long number = reader.u63("number of a lease");
-    if (number == 0) {
-      throw reader.unknown("number of a lease", 0);
-    }
-    return number;
-  }
-
   private static Lease readLease(WireReader reader) {
     InodeId inode = IdCodec.readInode(reader);
     int tag = reader.u8();
     return switch (tag) {
-      case NAME -> new Lease(inode, Lease.Kind.NAME);
       case READ -> new Lease(inode, Lease.Kind.READ);
       case WRITE ->
           new Lease(inode, Lease.Kind.WRITE, reader.u31("named milliseconds", Integer.MAX_VALUE));
-      case LENT -> Lease.lent(inode, readNumber(reader));
-      default -> throw reader.unknown("lease", tag);
+      default ->
+          throw RETIRED.contains(tag) ? reader.retired("lease", tag) : reader.unknown("lease", tag);
     };
   }
 }

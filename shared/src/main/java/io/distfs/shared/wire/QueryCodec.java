@@ -7,6 +7,7 @@ import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Query;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Set;
 
 /** Bytes of a question to the namespace: one byte that says which, then its fields. Stateless. */
 public final class QueryCodec {
@@ -16,7 +17,6 @@ public final class QueryCodec {
   private static final int READ_LINK = 4;
   private static final int GET_XATTR = 5;
   private static final int LIST_XATTRS = 6;
-  private static final int GET_FILE_MAP = 7;
   private static final int STAT_FILESYSTEM = 8;
   private static final int ORPHANS_AFTER = 9;
   private static final int GET_PATH = 10;
@@ -28,23 +28,25 @@ public final class QueryCodec {
   private static final int LIST_LIMITS = 62;
   private static final int GET_LIMITS = 63;
   private static final int LIST_TRASH = 64;
-  private static final int GET_FILE_MAP_COMPRESSED = 24;
-  private static final int ROOM_FOR_SETTINGS = 25;
+  private static final int ROOM_FOR = 25;
   private static final int GET_SAVINGS = 26;
   private static final int LIST_LOST_FILES = 80;
   private static final int FIND_LOCK = 20;
   private static final int LIST_SNAPSHOTS = 30;
   private static final int LIST_INCOMPLETE_SNAPSHOTS = 31;
-  private static final int ROOM_FOR = 15;
   private static final int READ_DIRECTORIES = 21;
-  private static final int AFTER_NEXT_CHANGE = 22;
-  private static final int GET_FILE_MAPS = 70;
-  private static final int GET_FILE_MAP_LOCATED = 81;
-  private static final int GET_FILE_MAPS_LOCATED = 82;
+  private static final int GET_FILE_MAP = 81;
+  private static final int GET_FILE_MAPS = 82;
   private static final int GET_LISTINGS = 71;
   private static final int GET_NAMES = 72;
   private static final int GET_INODES = 73;
   private static final int GET_SCOPE = 90;
+
+  /** Only decoded: clients of 0.4.0 send it until their first keep-alive is answered. */
+  private static final int GET_FILE_MAPS_PREVIOUS = 70;
+
+  /** Never reused, since a program older than 0.4.0 would misread the response. */
+  private static final Set<Integer> RETIRED = Set.of(7, 15, 22, 24);
 
   /** Offset and length. */
   private static final int RANGE_BYTES = 16;
@@ -79,8 +81,7 @@ public final class QueryCodec {
         writer.u31("page entries", lookup.pageEntries(), Query.PAGE_MAX);
       }
       case Query.GetAttributes get -> inode(writer, GET_ATTRIBUTES, get.inode());
-      case Query.ReadDirectory read -> writePage(writer, READ_DIRECTORY, read);
-      case Query.AfterNextChange next -> writePage(writer, AFTER_NEXT_CHANGE, next.read());
+      case Query.ReadDirectory read -> writePage(writer, read);
       case Query.ReadDirectories read -> {
         writer.u8(READ_DIRECTORIES);
         writer.count8("directories", read.directories().size(), Query.DIRECTORIES_MAX);
@@ -91,11 +92,7 @@ public final class QueryCodec {
         TreeCodec.write(writer, changed);
       }
       case Query.GetFileMaps get ->
-          writePrefetch(
-              writer,
-              get.withLocations() ? GET_FILE_MAPS_LOCATED : GET_FILE_MAPS,
-              get,
-              Query.GetFileMaps.INODES_MAX);
+          writePrefetch(writer, GET_FILE_MAPS, get, Query.GetFileMaps.INODES_MAX);
       case Query.GetListings get -> writePrefetch(writer, GET_LISTINGS, get, Query.DIRECTORIES_MAX);
       case Query.GetNames get -> writePrefetch(writer, GET_NAMES, get, Query.DIRECTORIES_MAX);
       case Query.GetInodes get -> writePrefetch(writer, GET_INODES, get, Query.PAGE_MAX);
@@ -106,13 +103,12 @@ public final class QueryCodec {
       }
       case Query.ListXattrs list -> inode(writer, LIST_XATTRS, list.inode());
       case Query.GetFileMap get -> {
-        int older = get.withCompressed() ? GET_FILE_MAP_COMPRESSED : GET_FILE_MAP;
-        inode(writer, get.withLocations() ? GET_FILE_MAP_LOCATED : older, get.inode());
+        inode(writer, GET_FILE_MAP, get.inode());
         writer.u63("offset", get.offset());
         writer.u63("length", get.length());
       }
       case Query.RoomFor room -> {
-        inode(writer, room.withSettings() ? ROOM_FOR_SETTINGS : ROOM_FOR, room.inode());
+        inode(writer, ROOM_FOR, room.inode());
         writer.count16("ranges", room.ranges().size(), Mutation.SEGMENTS_MAX);
         for (ByteRange range : room.ranges()) {
           writer.u63("offset", range.offset());
@@ -175,12 +171,10 @@ public final class QueryCodec {
       case LOOKUP -> readLookup(reader);
       case GET_ATTRIBUTES -> new Query.GetAttributes(IdCodec.readInode(reader));
       case READ_DIRECTORY -> readPage(reader);
-      case AFTER_NEXT_CHANGE -> new Query.AfterNextChange(readPage(reader));
       case READ_DIRECTORIES -> readDirectories(reader);
       case CHANGED_DIRECTORIES -> TreeCodec.readQuery(reader);
-      case GET_FILE_MAPS, GET_FILE_MAPS_LOCATED ->
-          new Query.GetFileMaps(
-              readInodes(reader, Query.GetFileMaps.INODES_MAX), tag == GET_FILE_MAPS_LOCATED);
+      case GET_FILE_MAPS, GET_FILE_MAPS_PREVIOUS ->
+          new Query.GetFileMaps(readInodes(reader, Query.GetFileMaps.INODES_MAX));
       case GET_LISTINGS -> new Query.GetListings(readInodes(reader, Query.DIRECTORIES_MAX));
       case GET_NAMES -> new Query.GetNames(readInodes(reader, Query.DIRECTORIES_MAX));
       case GET_INODES -> new Query.GetInodes(readInodes(reader, Query.PAGE_MAX));
@@ -190,14 +184,10 @@ public final class QueryCodec {
               IdCodec.readInode(reader),
               BytesCodec.read(reader, "xattr name", WireLimits.XATTR_NAME_BYTES_MAX));
       case LIST_XATTRS -> new Query.ListXattrs(IdCodec.readInode(reader));
-      case GET_FILE_MAP, GET_FILE_MAP_COMPRESSED, GET_FILE_MAP_LOCATED ->
+      case GET_FILE_MAP ->
           new Query.GetFileMap(
-              IdCodec.readInode(reader),
-              reader.u63("offset"),
-              reader.u63("length"),
-              tag != GET_FILE_MAP,
-              tag == GET_FILE_MAP_LOCATED);
-      case ROOM_FOR, ROOM_FOR_SETTINGS -> readRoomFor(reader, tag == ROOM_FOR_SETTINGS);
+              IdCodec.readInode(reader), reader.u63("offset"), reader.u63("length"));
+      case ROOM_FOR -> readRoomFor(reader);
       case LIST_LOST_FILES -> new Query.ListLostFiles(LostFilesCodec.readPosition(reader));
       case GET_SAVINGS -> new Query.GetSavings();
       case GET_SCOPE -> new Query.GetScope();
@@ -218,7 +208,8 @@ public final class QueryCodec {
       case FIND_LOCK ->
           new Query.FindLock(
               IdCodec.readSession(reader), IdCodec.readInode(reader), LockCodec.read(reader));
-      default -> throw reader.unknown("query", tag);
+      default ->
+          throw RETIRED.contains(tag) ? reader.retired("query", tag) : reader.unknown("query", tag);
     };
   }
 
@@ -234,8 +225,8 @@ public final class QueryCodec {
     return Decoding.readAll(reader, count, IdCodec::readInode);
   }
 
-  private static void writePage(WireWriter writer, int tag, Query.ReadDirectory read) {
-    inode(writer, tag, read.directory());
+  private static void writePage(WireWriter writer, Query.ReadDirectory read) {
+    inode(writer, READ_DIRECTORY, read.directory());
     writer.i64(read.cookie());
     writer.u31("entries", read.entriesMax(), Query.PAGE_MAX);
     writer.flag(read.withAttributes());
@@ -254,11 +245,10 @@ public final class QueryCodec {
     return new Query.ReadDirectories(Decoding.readAll(reader, count, IdCodec::readInode));
   }
 
-  private static Query.RoomFor readRoomFor(WireReader reader, boolean withSettings) {
+  private static Query.RoomFor readRoomFor(WireReader reader) {
     InodeId inode = IdCodec.readInode(reader);
     int count = reader.count16("ranges", Mutation.SEGMENTS_MAX, RANGE_BYTES);
-    return new Query.RoomFor(
-        inode, Decoding.readAll(reader, count, QueryCodec::readRange), withSettings);
+    return new Query.RoomFor(inode, Decoding.readAll(reader, count, QueryCodec::readRange));
   }
 
   private static ByteRange readRange(WireReader reader) {

@@ -146,6 +146,12 @@ public final class WireReader {
     return invalid(what + ": want a known tag, have " + tag, null);
   }
 
+  /** An error for a tag that only programs older than the previous release send. */
+  public FsException retired(String what, int tag) {
+    return invalid(
+        what + " " + tag + " is retired: its sender is older than 0.4.0; upgrade it", null);
+  }
+
   /** An error for a value that is refused: EBADMSG, with the message and the offset. */
   public FsException invalid(String why, @Nullable Throwable cause) {
     int offset = bytes.position() - begin;

@@ -89,19 +89,10 @@ final class LeaseSamples {
             LeaseCodec::encodeQuery,
             LeaseCodec::decodeQuery),
         new Sample<>(
-            "lease/answer-with-number",
+            "lease/answer-with-read-lease",
             new LeasedQuery.Reply(
                 GENERATION,
-                List.of(Lease.lent(DIRECTORY_ID, 0x0507)),
-                new Answer.Refused(Errno.ENODATA)),
-            LeaseCodec::encodeAnswer,
-            LeaseCodec::decodeAnswer),
-        new Sample<>(
-            "lease/answer",
-            new LeasedQuery.Reply(
-                GENERATION,
-                List.of(
-                    new Lease(DIRECTORY_ID, Lease.Kind.NAME), new Lease(FILE_ID, Lease.Kind.READ)),
+                List.of(new Lease(FILE_ID, Lease.Kind.READ)),
                 new Answer.Refused(Errno.ENODATA)),
             LeaseCodec::encodeAnswer,
             LeaseCodec::decodeAnswer),

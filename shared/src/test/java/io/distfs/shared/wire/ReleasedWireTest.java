@@ -3,12 +3,19 @@ package io.distfs.shared.wire;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.Query;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
@@ -35,6 +42,29 @@ final class ReleasedWireTest {
                       .map(number -> Integer.valueOf(number.group()))
                       .toList();
               assertThat(known.get(subject)).as(subject).containsAll(sent);
+            });
+  }
+
+  @Test
+  void formerTagOfGetFileMapsIsDecoded() {
+    byte[] sent = requireNonNull(WireExamples.of("previous").get("query/get-file-maps"));
+
+    assertThat(QueryCodec.decode(ByteBuffer.wrap(sent)))
+        .isEqualTo(new Query.GetFileMaps(List.of(new InodeId(34), InodeId.ROOT)));
+  }
+
+  @Test
+  void retiredTagsGetAnErrorWithTheRemedy() {
+    assertThat(WireExamples.of("retired"))
+        .isNotEmpty()
+        .allSatisfy(
+            (name, sent) -> {
+              Function<ByteBuffer, ?> decoder =
+                  name.startsWith("query/") ? QueryCodec::decode : LeaseCodec::decodeAnswer;
+              assertThatThrownBy(() -> decoder.apply(ByteBuffer.wrap(sent)))
+                  .isInstanceOfSatisfying(
+                      FsException.class, e -> assertThat(e.errno()).isEqualTo(Errno.EBADMSG))
+                  .hasMessageContaining("is retired: its sender is older than 0.4.0; upgrade it");
             });
   }
 

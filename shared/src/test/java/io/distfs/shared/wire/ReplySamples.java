@@ -79,12 +79,10 @@ final class ReplySamples {
     all.put("get-limits", new Query.GetLimits(new InodeId(9), Credentials.ROOT));
     all.put("list-trash", new Query.ListTrash(InodeId.ROOT, new InodeId(9), 16, Credentials.ROOT));
     all.put("get-savings", new Query.GetSavings());
-    all.put("get-file-map-compressed", new Query.GetFileMap(FILE_ID, 1, 2).includingCompressed());
-    all.put(
-        "get-file-map-located", new Query.GetFileMap(new InodeId(34), 1, 2).includingLocations());
+    all.put("get-file-map-located", new Query.GetFileMap(new InodeId(34), 1, 2));
     all.put("get-scope", new Query.GetScope());
-    all.put("get-file-maps-located", new Query.GetFileMaps(List.of(new InodeId(34)), true));
-    all.put("room-for-settings", new Query.RoomFor(FILE_ID, List.of(new ByteRange(1, 2)), true));
+    all.put("get-file-maps-located", new Query.GetFileMaps(List.of(new InodeId(34))));
+    all.put("room-for-settings", new Query.RoomFor(FILE_ID, List.of(new ByteRange(1, 2))));
     all.put("get-usage", new Query.GetUsage(FILE_ID));
     all.put("list-quotas", new Query.ListQuotas(SettingsOwner.of(FILE_ID)));
     all.put("get-settings", new Query.GetSettings(FILE_ID));
@@ -97,20 +95,12 @@ final class ReplySamples {
     all.put("list-snapshots", new Query.ListSnapshots(DIRECTORY_ID, true, 7));
     all.put("read-directory", new Query.ReadDirectory(DIRECTORY_ID, 16, 1024, true));
     all.put("read-directories", new Query.ReadDirectories(List.of(DIRECTORY_ID, InodeId.ROOT)));
-    all.put(
-        "after-next-change",
-        new Query.AfterNextChange(new Query.ReadDirectory(DIRECTORY_ID, 16, 128, false)));
-    all.put("get-file-maps", new Query.GetFileMaps(List.of(new InodeId(34), InodeId.ROOT)));
     all.put("get-listings", new Query.GetListings(List.of(new InodeId(34), InodeId.ROOT)));
     all.put("get-names", new Query.GetNames(List.of(new InodeId(34), InodeId.ROOT)));
     all.put("get-inodes", new Query.GetInodes(List.of(new InodeId(34), InodeId.ROOT)));
     all.put("read-link", new Query.ReadLink(FILE_ID));
     all.put("get-xattr", new Query.GetXattr(FILE_ID, ByteString.of("user.k")));
     all.put("list-xattrs", new Query.ListXattrs(FILE_ID));
-    all.put("get-file-map", new Query.GetFileMap(FILE_ID, 4096, 1 << 20));
-    all.put(
-        "room-for",
-        new Query.RoomFor(FILE_ID, List.of(new ByteRange(4096, 512), new ByteRange(8192, 1))));
     all.put("stat-filesystem", new Query.StatFilesystem());
     all.put("orphans-after", new Query.OrphansAfter(17, 1000));
     all.put("get-path", new Query.GetPath(FILE_ID));

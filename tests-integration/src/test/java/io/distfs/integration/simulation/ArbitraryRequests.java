@@ -190,7 +190,7 @@ final class ArbitraryRequests {
                   rpc.ask(
                       server,
                       MetadataRpcs.QUERY,
-                      new Query.GetFileMap(file, 0, FILE_BYTES).includingLocations(),
+                      new Query.GetFileMap(file, 0, FILE_BYTES),
                       RESPONSE_MAX))
               .map()
               .tickets());
