@@ -9,6 +9,9 @@ import io.distfs.server.frontend.InspectService;
 import io.distfs.server.frontend.LeaseService;
 import io.distfs.server.frontend.MutationService;
 import io.distfs.server.frontend.QueryService;
+import io.distfs.server.lease.LateDeliveries;
+import io.distfs.server.lease.LeaseManager;
+import io.distfs.server.lease.Leases;
 import io.distfs.server.lock.LockAdmission;
 import io.distfs.server.lock.LockService;
 import io.distfs.server.metadata.AuditLogger;
@@ -17,13 +20,11 @@ import io.distfs.server.metadata.CollectionPace;
 import io.distfs.server.metadata.LeaderDuties;
 import io.distfs.server.metadata.LeaderFigures;
 import io.distfs.server.metadata.Leadership;
-import io.distfs.server.metadata.LeaseDesk;
 import io.distfs.server.metadata.MetadataContext;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.metadata.QuotaWarnings;
 import io.distfs.server.metadata.SystemCommands;
 import io.distfs.server.metadata.VerifyService;
-import io.distfs.server.session.LateDeliveries;
 import io.distfs.server.session.OrphanPositions;
 import io.distfs.server.session.ReadOnlySessions;
 import io.distfs.server.session.SessionExpiry;
@@ -57,7 +58,7 @@ public final class MetadataServices {
 
   private final MetadataContext context;
   private final Batcher batcher;
-  private final LeaseDesk desk;
+  private final LeaseManager desk;
   private final SessionExpiry expiry;
   private final LateDeliveries deliveries;
   private final OrphanPositions positions;
@@ -89,7 +90,7 @@ public final class MetadataServices {
     CollectionPace pace = new CollectionPace(nanoClock.getAsLong());
 
     batcher = new Batcher(context.raft(), context.clock(), nanoClock);
-    desk = new LeaseDesk(context, batcher, watch::isStale);
+    desk = new LeaseManager(context, batcher, watch::isStale);
     commands = new SystemCommands(batcher, desk);
     positions = new OrphanPositions(context, commands);
     localClients = new LocalClients(state);
@@ -211,10 +212,11 @@ public final class MetadataServices {
   }
 
   LeaderFigures figures() {
-    return LeaderFigures.of(context.state(), desk.leases(), space);
+    Leases table = desk.leases();
+    return LeaderFigures.of(context.state(), space, table.leaseCount(), table.recallCount());
   }
 
-  public LeaseDesk leases() {
+  public LeaseManager leases() {
     return desk;
   }
 

@@ -3,7 +3,7 @@ package io.distfs.server.assembly;
 import io.distfs.server.cluster.DataFolder;
 import io.distfs.server.cluster.Exchange;
 import io.distfs.server.cluster.ReportBoard;
-import io.distfs.server.metadata.LeaseDesk;
+import io.distfs.server.lease.LeaseManager;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.metadata.VerifyService;
 import io.distfs.server.repair.Repair;
@@ -23,7 +23,7 @@ record ServerExchange(
     Upgrades upgrades,
     VerifyService verify,
     Repair repair,
-    LeaseDesk leases,
+    LeaseManager leases,
     DataFolder folder,
     Consumer<Throwable> onFailure)
     implements Exchange {

@@ -7,10 +7,10 @@ import io.distfs.rules.row.DelegationRow;
 import io.distfs.rules.row.MetaStore;
 import io.distfs.rules.row.SessionIdentity;
 import io.distfs.rules.row.SessionTerm;
+import io.distfs.server.lease.DelegationRecalls;
+import io.distfs.server.lease.LeaseManager;
+import io.distfs.server.lease.Leases;
 import io.distfs.server.lock.LockService;
-import io.distfs.server.metadata.DelegationRecalls;
-import io.distfs.server.metadata.LeaseDesk;
-import io.distfs.server.metadata.Leases;
 import io.distfs.server.metadata.MetadataContext;
 import io.distfs.server.metadata.ReadGate;
 import io.distfs.server.session.SessionService;
@@ -61,7 +61,7 @@ public final class InspectService {
       MetadataContext context,
       SessionService sessions,
       SessionWatch watch,
-      LeaseDesk desk,
+      LeaseManager desk,
       LockService locks) {
     this.context = context;
     this.locks = locks;

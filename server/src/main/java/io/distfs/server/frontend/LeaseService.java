@@ -5,17 +5,17 @@ import io.distfs.rules.row.LateDeliveryTable;
 import io.distfs.rules.row.Level;
 import io.distfs.rules.row.MetaStore;
 import io.distfs.server.access.ScopeChecks;
+import io.distfs.server.lease.DelegationRecalls;
+import io.distfs.server.lease.GrantedLeases;
+import io.distfs.server.lease.LateDeliveries;
+import io.distfs.server.lease.LeaseManager;
 import io.distfs.server.lease.LeaseTable;
 import io.distfs.server.lease.Told;
-import io.distfs.server.metadata.DelegationRecalls;
-import io.distfs.server.metadata.GrantedLeases;
-import io.distfs.server.metadata.LeaseDesk;
 import io.distfs.server.metadata.MetadataContext;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.metadata.ReadGate;
 import io.distfs.server.metadata.SystemCommands;
 import io.distfs.server.raft.RaftEngine;
-import io.distfs.server.session.LateDeliveries;
 import io.distfs.server.session.SessionService;
 import io.distfs.server.space.SpaceAdmission;
 import io.distfs.shared.error.Errno;
@@ -62,7 +62,7 @@ public final class LeaseService {
   private final QueryService queries;
   private final SpaceAdmission space;
   private final SystemCommands commands;
-  private final LeaseDesk desk;
+  private final LeaseManager desk;
   private final LateDeliveries deliveries;
   private final ScopeChecks scopes;
   private final Supplier<Timestamp> clock;
@@ -81,7 +81,7 @@ public final class LeaseService {
       QueryService queries,
       SpaceAdmission space,
       SystemCommands commands,
-      LeaseDesk desk,
+      LeaseManager desk,
       LateDeliveries deliveries,
       ScopeChecks scopes) {}
 

@@ -5,11 +5,11 @@ import io.distfs.rules.query.Space;
 import io.distfs.rules.query.StateFacts;
 import io.distfs.rules.row.MetaStore;
 import io.distfs.server.access.ScopeChecks;
+import io.distfs.server.lease.LeaseManager;
+import io.distfs.server.lease.QueryGate;
 import io.distfs.server.lease.Told;
 import io.distfs.server.lock.LockAdmission;
-import io.distfs.server.metadata.LeaseDesk;
 import io.distfs.server.metadata.MetadataContext;
-import io.distfs.server.metadata.QuestionLine;
 import io.distfs.server.metadata.ReadGate;
 import io.distfs.server.metadata.ReadOnlyGuard;
 import io.distfs.server.session.SessionService;
@@ -37,7 +37,7 @@ public final class QueryService {
 
   private final ReadGate gate;
   private final LongSupplier nanoClock;
-  private final LeaseDesk leases;
+  private final LeaseManager leases;
   private final SpaceAdmission space;
   private final LockAdmission locks;
   private final SessionService sessions;
@@ -45,7 +45,7 @@ public final class QueryService {
 
   /** What a query passes on its way to the state. */
   public record Parts(
-      LeaseDesk leases,
+      LeaseManager leases,
       SpaceAdmission space,
       LockAdmission locks,
       SessionService sessions,
@@ -138,7 +138,7 @@ public final class QueryService {
             return;
           }
           Runnable again = () -> ask(asked, call, replier, rounds - 1, false);
-          var question = new QuestionLine.Question(told, to, again, nanoClock.getAsLong());
+          var question = new QueryGate.Question(told, to, again, nanoClock.getAsLong());
           if (rounds > 0 && leases.questions().hold(question)) {
             return;
           }

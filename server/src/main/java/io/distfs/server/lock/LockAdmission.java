@@ -3,7 +3,7 @@ package io.distfs.server.lock;
 import io.distfs.rules.query.LockReader;
 import io.distfs.rules.row.DelegationRow;
 import io.distfs.rules.row.MetaStore;
-import io.distfs.server.metadata.DelegationRecalls;
+import io.distfs.server.lease.DelegationRecalls;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.metadata.ReadOnlyGuard;
 import io.distfs.server.session.ReadOnlySessions;

@@ -8,7 +8,7 @@ import io.distfs.rules.query.StateFacts;
 import io.distfs.rules.row.DelegationRow;
 import io.distfs.rules.row.MetaStore;
 import io.distfs.server.access.ScopeChecks;
-import io.distfs.server.metadata.DelegationRecalls;
+import io.distfs.server.lease.DelegationRecalls;
 import io.distfs.server.metadata.Leadership;
 import io.distfs.server.metadata.MetadataContext;
 import io.distfs.server.metadata.MetadataState;

@@ -104,7 +104,7 @@ public final class Batcher {
    *
    * @param cuts how many pieces of files it cuts at most
    */
-  void submit(ByteBuffer command, int cuts, Waiter waiter) {
+  public void submit(ByteBuffer command, int cuts, Waiter waiter) {
     Item item = new Item(command, BatchCodec.LENGTH_BYTES + command.remaining(), cuts, waiter);
     if (item.bytes() > ENTRY_BYTES_MAX) {
       waiter.refused(
@@ -119,7 +119,7 @@ public final class Batcher {
   }
 
   /** Queues a command of no session; see {@link SystemCommands#propose}. */
-  CompletableFuture<Outcome> submitSystem(Mutation mutation) {
+  public CompletableFuture<Outcome> submitSystem(Mutation mutation) {
     CompletableFuture<Outcome> decision = new CompletableFuture<>();
     submit(
         CommandCodec.encode(Command.system(mutation)),
@@ -143,7 +143,7 @@ public final class Batcher {
   }
 
   /** Sends a command that was not queued to the leader. */
-  void redirect(Waiter waiter) {
+  public void redirect(Waiter waiter) {
     waiter.redirected(raft.leader());
   }
 

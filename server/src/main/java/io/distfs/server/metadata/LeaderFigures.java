@@ -4,7 +4,6 @@ import io.distfs.rules.query.DataServiceTotals;
 import io.distfs.rules.query.Space;
 import io.distfs.rules.query.StateFacts;
 import io.distfs.rules.row.MetaStore;
-import io.distfs.server.lease.LeaseTable;
 import io.distfs.server.space.SpaceAdmission;
 
 /**
@@ -24,9 +23,8 @@ public record LeaderFigures(
     long recalls,
     DataServiceTotals data) {
   /** Reads them; takes a few lookups for each session. */
-  public static LeaderFigures of(MetadataState state, Leases table, SpaceAdmission admission) {
-    Integer leases = table.with(LeaseTable::leaseCount);
-    Long recalls = table.with(LeaseTable::recallCount);
+  public static LeaderFigures of(
+      MetadataState state, SpaceAdmission admission, long leases, long recalls) {
     try (MetaStore.Snapshot snapshot = state.snapshot()) {
       StateFacts facts = new StateFacts(snapshot);
       Space space = admission.knownSpace(snapshot);
@@ -37,8 +35,8 @@ public record LeaderFigures(
           facts.sessionCount(),
           facts.staleSessions().size(),
           facts.lockCount(),
-          leases == null ? 0 : leases,
-          recalls == null ? 0 : recalls,
+          leases,
+          recalls,
           DataServiceTotals.read(snapshot));
     }
   }

@@ -271,32 +271,32 @@ public final class MetadataState implements ReplicatedState {
   }
 
   /** What a name leads to, as applied here; null if there is no such name. */
-  @Nullable InodeId named(InodeId directory, FileName name) {
+  public @Nullable InodeId named(InodeId directory, FileName name) {
     return new StateFacts(store).named(directory, name);
   }
 
   /** See {@link StoredSnapshots#snapshotted}. */
-  Set<InodeId> snapshotted(List<InodeId> inodes) {
+  public Set<InodeId> snapshotted(List<InodeId> inodes) {
     return new StoredSnapshots(store).snapshotted(inodes);
   }
 
   /** See {@link StoredSnapshots#parentIfRemovable}; as applied here. */
-  @Nullable InodeId parentIfRemovable(InodeId directory) {
+  public @Nullable InodeId parentIfRemovable(InodeId directory) {
     return new StoredSnapshots(store).parentIfRemovable(directory);
   }
 
   /** What a command of a session touched, see {@link StateFacts#written()}. */
-  @Nullable Written written(SessionId session, long sequence) {
+  public @Nullable Written written(SessionId session, long sequence) {
     return new StateFacts(store).written(session, sequence);
   }
 
   /** The inode's lock delegation as applied here, or null. */
-  @Nullable DelegationRow delegation(InodeId inode) {
+  public @Nullable DelegationRow delegation(InodeId inode) {
     return DelegationRow.of(store, inode);
   }
 
   /** The rows of all write leases, as applied here. */
-  List<Written> written() {
+  public List<Written> written() {
     return new StateFacts(store).written();
   }
 

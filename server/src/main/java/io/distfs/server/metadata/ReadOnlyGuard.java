@@ -55,7 +55,7 @@ public final class ReadOnlyGuard {
   }
 
   /** The outcome for the sender of a mutation that the log got a substitute for. */
-  static Outcome asAnswered(Mutation sent, Mutation logged, Outcome outcome) {
+  public static Outcome asAnswered(Mutation sent, Mutation logged, Outcome outcome) {
     // Without inode numbers a client's create would time out instead of being refused.
     if (sent instanceof Mutation.GrantInodes grant
         && outcome.equals(Outcome.of(new Result.None()))) {

@@ -1,11 +1,9 @@
 package io.distfs.server.metadata;
 
-import io.distfs.server.lease.Told;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.ServerId;
-import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.AwaitedMount;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
@@ -21,11 +19,23 @@ import org.jspecify.annotations.Nullable;
 /** Puts the cluster's own commands into the log, where this server leads. Thread-safe. */
 public final class SystemCommands {
   private final Batcher batcher;
-  private final LeaseDesk leases;
+  private final Gate gate;
+
+  /** The leader's leases, as far as these commands depend on them. */
+  public interface Gate {
+    /** See {@link SystemCommands#proposeGated}. */
+    void enter(Mutation mutation, Responder responder);
+
+    /** See {@link SystemCommands#isBlocked}. */
+    boolean hasLateWriter(List<InodeId> inodes);
+
+    /** See {@link SystemCommands#flushMounts}. */
+    CompletableFuture<List<AwaitedMount>> flushMounts();
+  }
 
   /** Into the same entries as the commands of clients. */
-  public SystemCommands(Batcher batcher, LeaseDesk leases) {
-    this.leases = leases;
+  public SystemCommands(Batcher batcher, Gate gate) {
+    this.gate = gate;
     this.batcher = batcher;
   }
 
@@ -48,13 +58,13 @@ public final class SystemCommands {
    */
   public CompletableFuture<Outcome> proposeGated(Mutation mutation) {
     CompletableFuture<Outcome> decision = new CompletableFuture<>();
-    leases.gate().enterOwn(mutation, new Decision(decision));
+    gate.enter(mutation, new Decision(decision));
     return decision;
   }
 
   /** Whether {@link #proposeGated} of a change to these would fail for an unresponsive mount. */
   public boolean isBlocked(List<InodeId> inodes) {
-    return leases.hasLateWriter(new Told(SessionId.SYSTEM, inodes, 0));
+    return gate.hasLateWriter(inodes);
   }
 
   /**
@@ -64,7 +74,7 @@ public final class SystemCommands {
    *     Dependent actions must not block
    */
   public CompletableFuture<List<AwaitedMount>> flushMounts() {
-    return leases.flushMounts();
+    return gate.flushMounts();
   }
 
   private record Decision(CompletableFuture<Outcome> outcome) implements Responder {

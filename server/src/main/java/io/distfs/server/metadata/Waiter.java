@@ -6,7 +6,7 @@ import io.distfs.shared.message.Outcome;
 import org.jspecify.annotations.Nullable;
 
 /** Waits for what becomes of a command: exactly one call, from any thread; must not block. */
-interface Waiter {
+public interface Waiter {
   /** The state machine has decided. */
   void decided(Outcome outcome);
 

@@ -1,6 +1,6 @@
 /**
- * The replicated metadata of a server, and the ways to it: lease recalls and batching before the
- * log, and the read barrier before a snapshot.
+ * The replicated metadata of a server, and the ways to it: batching before the log, and the read
+ * barrier before a snapshot.
  */
 @NullMarked
 package io.distfs.server.metadata;

@@ -8,7 +8,7 @@ import io.distfs.rules.row.SessionIdentity;
 import io.distfs.rules.row.SessionTerm;
 import io.distfs.server.lease.LeaseTable;
 import io.distfs.server.lease.LeaseTimes;
-import io.distfs.server.metadata.Leases;
+import io.distfs.server.lease.Leases;
 import io.distfs.server.metadata.MetadataContext;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.metadata.SystemCommands;

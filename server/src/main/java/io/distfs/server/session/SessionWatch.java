@@ -1,6 +1,7 @@
 package io.distfs.server.session;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.distfs.server.lease.SessionStatus;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.runtime.Ordered;
 import io.distfs.shared.runtime.Scheduler;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Keep-alives are refused while a session is given up or revoked, or its leases are expiring: a
  * command about it is in flight.
  */
-public final class SessionWatch {
+public final class SessionWatch implements SessionStatus {
   private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
@@ -249,6 +250,7 @@ public final class SessionWatch {
     }
   }
 
+  @Override
   public boolean isStale(SessionId session) {
     return stale.contains(session);
   }
@@ -267,8 +269,8 @@ public final class SessionWatch {
     }
   }
 
-  /** Decides that a session ends because its mount no longer uses it. */
-  void abandoned(SessionId session) {
+  @Override
+  public void abandoned(SessionId session) {
     lock.lock();
     try {
       stale.remove(session);
@@ -279,7 +281,8 @@ public final class SessionWatch {
   }
 
   /** Revoked sessions that {@link #overdue} last saw alive. */
-  List<SessionId> revoked() {
+  @Override
+  public List<SessionId> revoked() {
     lock.lock();
     try {
       return List.copyOf(revoked);

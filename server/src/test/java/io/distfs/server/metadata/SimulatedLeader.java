@@ -5,6 +5,7 @@ import io.distfs.rules.query.StateFacts;
 import io.distfs.rules.row.Level;
 import io.distfs.server.assembly.MetadataServices;
 import io.distfs.server.cluster.ReportBoard;
+import io.distfs.server.lease.LeaseManager;
 import io.distfs.server.session.ReadOnlyThrottle;
 import io.distfs.server.store.RocksDbMetaStore;
 import io.distfs.server.store.StoreSettings;
@@ -98,7 +99,7 @@ public final class SimulatedLeader implements AutoCloseable {
     return outcome.resultNow();
   }
 
-  LeaseDesk desk() {
+  LeaseManager desk() {
     return metadata.leases();
   }
 

@@ -71,7 +71,7 @@ public enum LeaseBug {
                   "!conflicting(by, one.inode(), contents.contains(one.inode())).isEmpty()",
                   "false"));
       case VICTIM ->
-          List.of(edit("server/metadata/ChangeGate", "touched.add(new Wanted(inode, true));", ""));
+          List.of(edit("server/lease/ChangeGate", "touched.add(new Wanted(inode, true));", ""));
       case SNAPSHOT -> List.of(edit("server/lease/RecentChanges", "others <= index", "true"));
       case FLIGHT -> List.of(edit(table, "|| !underWay.isAlone(session.id, inode)", ""));
       case PENDING -> List.of(edit(table, "|| session.recalls.isAsked(inode);", ";"));

@@ -1,13 +1,12 @@
-package io.distfs.server.metadata;
+package io.distfs.server.lease;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.distfs.server.lease.LeaseTable;
-import io.distfs.server.lease.Told;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Generation;
 import io.distfs.shared.message.Lease;
 import io.distfs.shared.runtime.Scheduler;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
@@ -115,6 +114,14 @@ public final class Leases {
     AtomicInteger counter = misled;
     counter.incrementAndGet();
     return counter;
+  }
+
+  public long leaseCount() {
+    return Objects.requireNonNullElse(with(LeaseTable::leaseCount), 0);
+  }
+
+  public long recallCount() {
+    return Objects.requireNonNullElse(with(LeaseTable::recallCount), 0L);
   }
 
   /** As {@link LeaseTable#isCurrent}, where the table has seen all that is under way. */

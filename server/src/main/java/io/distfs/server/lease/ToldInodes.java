@@ -1,6 +1,5 @@
-package io.distfs.server.metadata;
+package io.distfs.server.lease;
 
-import io.distfs.server.lease.Entrant;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.QueryFootprint;

@@ -1,8 +1,11 @@
-package io.distfs.server.metadata;
+package io.distfs.server.lease;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.distfs.server.lease.Entrant;
-import io.distfs.server.lease.LeaseTable;
+import io.distfs.server.metadata.AdmittedCommand;
+import io.distfs.server.metadata.Batcher;
+import io.distfs.server.metadata.MetadataContext;
+import io.distfs.server.metadata.MetadataState;
+import io.distfs.server.metadata.SystemCommands;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
@@ -67,7 +70,7 @@ public final class ChangeGate {
   private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
-  private final Map<SessionId, Queue<Arrival>> held = new HashMap<>();
+  private final Map<SessionId, Queue<PendingCommand>> held = new HashMap<>();
 
   @GuardedBy("lock")
   private int heldCount;
@@ -104,7 +107,7 @@ public final class ChangeGate {
    * @param leased whether its session takes leases with the outcome
    */
   public void enter(AdmittedCommand command, Responder responder, boolean leased, long nowNanos) {
-    Arrival arrival = new Arrival(command, responder, leased, completion, nowNanos);
+    PendingCommand arrival = new PendingCommand(command, responder, leased, completion, nowNanos);
     boolean behindOthers = !idle && hold(arrival, true);
     if (!behindOthers && !pass(arrival)) {
       hold(arrival, false);
@@ -117,7 +120,7 @@ public final class ChangeGate {
    *
    * @param behindOthers only if others of its session are held up already
    */
-  private boolean hold(Arrival arrival, boolean behindOthers) {
+  private boolean hold(PendingCommand arrival, boolean behindOthers) {
     boolean taken;
     lock.lock();
     try {
@@ -140,7 +143,7 @@ public final class ChangeGate {
   }
 
   /** Lets a command in, if it may; false if it is to wait. */
-  private boolean pass(Arrival arrival) {
+  private boolean pass(PendingCommand arrival) {
     if (delegations.blocks(arrival.command())) {
       return false;
     }
@@ -166,13 +169,13 @@ public final class ChangeGate {
     return passed == null || passed;
   }
 
-  private void submit(Arrival arrival, ByteBuffer bytes, int cuts) {
+  private void submit(PendingCommand arrival, ByteBuffer bytes, int cuts) {
     batcher.submit(bytes, cuts, arrival);
     arrival.propose();
   }
 
   /** With the table locked: what it lets in must be in the queue before there is another table. */
-  private boolean passes(Arrival arrival, LeaseTable table) {
+  private boolean passes(PendingCommand arrival, LeaseTable table) {
     SessionId by = arrival.by();
     List<Wanted> touched = touched(arrival.change());
     long now = nanoClock.getAsLong();
@@ -198,7 +201,7 @@ public final class ChangeGate {
   }
 
   /** Returns whether no lease conflicts with a command, and recalls those that do. */
-  private boolean clear(Arrival arrival, List<Wanted> touched, LeaseTable table, long now) {
+  private boolean clear(PendingCommand arrival, List<Wanted> touched, LeaseTable table, long now) {
     SessionId by = arrival.by();
     if (arrival.change().kind() == MutationKind.SNAPSHOT) {
       return table.clearForSnapshot(by, touched, conflictingParent(arrival), leases::isStale, now);
@@ -215,7 +218,7 @@ public final class ChangeGate {
    * The parent of a snapshot's directory, if an unsent removal of that directory would conflict. A
    * temporary snapshot, as backups take, ends with such a removal instead.
    */
-  private @Nullable InodeId conflictingParent(Arrival snapshot) {
+  private @Nullable InodeId conflictingParent(PendingCommand snapshot) {
     return snapshot.command().mutation() instanceof Mutation.TakeSnapshot take
             && take.name() == null
         ? null
@@ -223,7 +226,7 @@ public final class ChangeGate {
   }
 
   /** Who is overtaken gets no lease: beside a busy writer that would be so time after time. */
-  private static boolean givesWay(Arrival arrival, long nowNanos) {
+  private static boolean givesWay(PendingCommand arrival, long nowNanos) {
     return arrival.isLeased()
         && !arrival.change().isFlush()
         && nowNanos - arrival.sinceNanos() < PATIENCE_NANOS / 2;
@@ -264,7 +267,7 @@ public final class ChangeGate {
   }
 
   private void look(SessionId session) {
-    for (Arrival first = first(session); first != null; first = first(session)) {
+    for (PendingCommand first = first(session); first != null; first = first(session)) {
       if (!pass(first)) {
         long waited = nanoClock.getAsLong() - first.sinceNanos();
         if (first.isLeased() && waited >= PATIENCE_NANOS) {
@@ -281,7 +284,7 @@ public final class ChangeGate {
     }
   }
 
-  private boolean meetsLateWriter(Arrival arrival) {
+  private boolean meetsLateWriter(PendingCommand arrival) {
     List<InodeId> inodes = touched(arrival.change()).stream().map(Wanted::inode).toList();
     if (arrival.change().kind() == MutationKind.SNAPSHOT) {
       InodeId parent = conflictingParent(arrival);
@@ -292,16 +295,16 @@ public final class ChangeGate {
     return hasLateWriter(arrival, inodes);
   }
 
-  private boolean hasLateWriter(Arrival arrival, List<InodeId> inodes) {
+  private boolean hasLateWriter(PendingCommand arrival, List<InodeId> inodes) {
     Boolean late =
         leases.with(table -> table.hasLateWriter(arrival.by(), inodes, nanoClock.getAsLong()));
     return late != null && late;
   }
 
-  private @Nullable Arrival first(SessionId session) {
+  private @Nullable PendingCommand first(SessionId session) {
     lock.lock();
     try {
-      Queue<Arrival> queue = held.get(session);
+      Queue<PendingCommand> queue = held.get(session);
       return queue == null ? null : queue.peek();
     } finally {
       lock.unlock();
@@ -311,7 +314,7 @@ public final class ChangeGate {
   private void removeFirst(SessionId session) {
     lock.lock();
     try {
-      Queue<Arrival> queue = held.get(session);
+      Queue<PendingCommand> queue = held.get(session);
       if (queue != null && queue.poll() != null) {
         heldCount--;
         if (queue.isEmpty()) {

@@ -1,7 +1,8 @@
-package io.distfs.server.metadata;
+package io.distfs.server.lease;
 
-import io.distfs.server.lease.Entrant;
-import io.distfs.server.lease.LeaseTable;
+import io.distfs.server.metadata.AdmittedCommand;
+import io.distfs.server.metadata.ReadOnlyGuard;
+import io.distfs.server.metadata.Waiter;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.ServerId;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * A session's command on its way into the log, and its outcome on the way back. Confined to the
  * {@link ChangeGate} until the log has it.
  */
-final class Arrival implements Waiter {
+final class PendingCommand implements Waiter {
   private final Command command;
   private final Mutation logged;
   private final ByteBuffer bytes;
@@ -52,7 +53,7 @@ final class Arrival implements Waiter {
    *
    * @param leased whether its session takes leases with the outcome, and can be sent away
    */
-  Arrival(
+  PendingCommand(
       AdmittedCommand admitted,
       Responder responder,
       boolean leased,

@@ -1,10 +1,8 @@
-package io.distfs.server.metadata;
+package io.distfs.server.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.rules.row.Written;
-import io.distfs.server.lease.LeaseTable;
-import io.distfs.server.lease.LeaseTimes;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.AwaitLease;

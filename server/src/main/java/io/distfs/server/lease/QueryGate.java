@@ -1,7 +1,6 @@
-package io.distfs.server.metadata;
+package io.distfs.server.lease;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.distfs.server.lease.Told;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
@@ -16,7 +15,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * Questions about inodes that a session may have changed before this server heard of it: held back
  * until it has told. Thread-safe; never blocks.
  */
-public final class QuestionLine {
+public final class QueryGate {
   /** Greatest number of questions held back; beyond it EAGAIN. */
   private static final int HELD_MAX = 16_384;
 
@@ -46,7 +45,7 @@ public final class QuestionLine {
    */
   private record Asker(Question question, List<InodeId> left) {}
 
-  QuestionLine(Leases leases, Runnable lookSoon) {
+  QueryGate(Leases leases, Runnable lookSoon) {
     this.leases = leases;
     this.lookSoon = lookSoon;
   }

@@ -1,4 +1,4 @@
-package io.distfs.server.metadata;
+package io.distfs.server.lease;
 
 import io.distfs.rules.apply.QuotaRecalls;
 import io.distfs.rules.query.StateFacts;
@@ -6,17 +6,20 @@ import io.distfs.rules.query.StoredUsage;
 import io.distfs.rules.row.LateDeliveryTable;
 import io.distfs.rules.row.MetaStore;
 import io.distfs.rules.row.Written;
-import io.distfs.server.lease.LeaseTable;
-import io.distfs.server.lease.LeaseTimes;
-import io.distfs.server.lease.Told;
+import io.distfs.server.metadata.Batcher;
+import io.distfs.server.metadata.MetadataContext;
+import io.distfs.server.metadata.MetadataState;
+import io.distfs.server.metadata.SystemCommands;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.AwaitedMount;
 import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Result;
+import io.distfs.shared.transport.Responder;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -37,8 +40,8 @@ import org.slf4j.LoggerFactory;
  * All that a leader does about leases: the table, who is held up at the gate, and who waits to be
  * told. When anything changes for those, one round looks at all of them. Thread-safe.
  */
-public final class LeaseDesk {
-  private static final Logger LOG = LoggerFactory.getLogger(LeaseDesk.class);
+public final class LeaseManager implements SystemCommands.Gate {
+  private static final Logger LOG = LoggerFactory.getLogger(LeaseManager.class);
 
   private final MetadataState state;
   private final Executor executor;
@@ -46,10 +49,10 @@ public final class LeaseDesk {
   private final Predicate<SessionId> isStale;
   private final LeaseTimes times;
   private final Leases leases;
-  private final RecallLine line;
+  private final RecallSender line;
   private final DelegationRecalls delegations;
   private final ChangeGate gate;
-  private final QuestionLine questions;
+  private final QueryGate questions;
   private final FlushBarrier barrier;
 
   /** Reasons for a round that no round has seen yet; one is on its way unless it is 0. */
@@ -59,17 +62,17 @@ public final class LeaseDesk {
   private volatile Runnable afterRound = () -> {};
 
   /** What is let in goes to the batcher; rounds run on an executor, which may reject. */
-  public LeaseDesk(MetadataContext context, Batcher batcher, Predicate<SessionId> isStale) {
+  public LeaseManager(MetadataContext context, Batcher batcher, Predicate<SessionId> isStale) {
     this.state = context.state();
     this.executor = context.keepAlives();
     this.nanoClock = context.nanoClock();
     this.isStale = isStale;
     this.times = LeaseTimes.of(context.session());
     this.leases = new Leases(state::appliedIndex, isStale);
-    this.line = new RecallLine(leases);
+    this.line = new RecallSender(leases);
     this.delegations = new DelegationRecalls(context, leases, line, isStale, batcher);
     this.gate = new ChangeGate(context, leases, delegations, batcher, this::lookSoon);
-    this.questions = new QuestionLine(leases, this::lookSoon);
+    this.questions = new QueryGate(leases, this::lookSoon);
     this.barrier = new FlushBarrier(leases);
     state.onApplied(this::applied);
     state.onApplied((_, _) -> recallForQuotas(state.quotaRecalls()));
@@ -84,7 +87,7 @@ public final class LeaseDesk {
     return leases;
   }
 
-  public RecallLine line() {
+  public RecallSender line() {
     return line;
   }
 
@@ -96,7 +99,7 @@ public final class LeaseDesk {
     return gate;
   }
 
-  public QuestionLine questions() {
+  public QueryGate questions() {
     return questions;
   }
 
@@ -104,7 +107,17 @@ public final class LeaseDesk {
     return times;
   }
 
-  /** See {@link SystemCommands#flushMounts}. */
+  @Override
+  public void enter(Mutation mutation, Responder responder) {
+    gate.enterOwn(mutation, responder);
+  }
+
+  @Override
+  public boolean hasLateWriter(List<InodeId> inodes) {
+    return hasLateWriter(new Told(SessionId.SYSTEM, inodes, 0));
+  }
+
+  @Override
   public CompletableFuture<List<AwaitedMount>> flushMounts() {
     return flush(_ -> true).thenApply(sessions -> describe(sessions, late()));
   }

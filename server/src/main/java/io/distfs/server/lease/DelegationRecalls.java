@@ -1,7 +1,10 @@
-package io.distfs.server.metadata;
+package io.distfs.server.lease;
 
 import io.distfs.rules.row.DelegationRow;
 import io.distfs.rules.row.MetaStore;
+import io.distfs.server.metadata.Batcher;
+import io.distfs.server.metadata.MetadataContext;
+import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.raft.RaftEngine;
 import io.distfs.shared.fs.FileLock;
 import io.distfs.shared.id.InodeId;
@@ -38,7 +41,7 @@ public final class DelegationRecalls {
   private final MetadataState state;
   private final LongSupplier nanoClock;
   private final Leases leases;
-  private final RecallLine line;
+  private final RecallSender line;
   private final Predicate<SessionId> isStale;
   private final Batcher batcher;
 
@@ -50,7 +53,7 @@ public final class DelegationRecalls {
   DelegationRecalls(
       MetadataContext context,
       Leases leases,
-      RecallLine line,
+      RecallSender line,
       Predicate<SessionId> isStale,
       Batcher batcher) {
     this.raft = context.raft();

@@ -1,9 +1,7 @@
-package io.distfs.server.metadata;
+package io.distfs.server.lease;
 
 import io.distfs.rules.row.Written;
-import io.distfs.server.lease.Entrant;
-import io.distfs.server.lease.LeaseTable;
-import io.distfs.server.lease.Told;
+import io.distfs.server.metadata.MetadataState;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Command;

@@ -1,11 +1,8 @@
-package io.distfs.server.session;
+package io.distfs.server.lease;
 
 import io.distfs.rules.query.StateFacts;
 import io.distfs.rules.row.LateDeliveryTable;
 import io.distfs.rules.row.MetaStore;
-import io.distfs.server.lease.LeaseTable;
-import io.distfs.server.lease.StaleReaders;
-import io.distfs.server.metadata.LeaseDesk;
 import io.distfs.server.metadata.MetadataContext;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.metadata.SystemCommands;
@@ -47,8 +44,8 @@ public final class LateDeliveries {
 
   private final MetadataState state;
   private final LongSupplier nanoClock;
-  private final SessionWatch watch;
-  private final LeaseDesk desk;
+  private final SessionStatus watch;
+  private final LeaseManager desk;
   private final SystemCommands commands;
 
   /** Writers with a step in flight. */
@@ -67,7 +64,7 @@ public final class LateDeliveries {
   }
 
   public LateDeliveries(
-      MetadataContext context, SessionWatch watch, LeaseDesk desk, SystemCommands commands) {
+      MetadataContext context, SessionStatus watch, LeaseManager desk, SystemCommands commands) {
     this.state = context.state();
     this.nanoClock = context.nanoClock();
     this.watch = watch;
@@ -148,7 +145,7 @@ public final class LateDeliveries {
             });
   }
 
-  /** Follows each round of the {@link LeaseDesk}, on one thread at a time. */
+  /** Follows each round of the {@link LeaseManager}, on one thread at a time. */
   public void run() {
     Map<SessionId, Set<SessionId>> waiting =
         desk.leases().with(table -> table.staleReaders().takeWaiting());

@@ -1,7 +1,5 @@
-package io.distfs.server.metadata;
+package io.distfs.server.lease;
 
-import io.distfs.server.lease.FlushRound;
-import io.distfs.server.lease.LeaseTable;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.SessionId;

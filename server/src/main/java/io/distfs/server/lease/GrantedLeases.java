@@ -1,4 +1,4 @@
-package io.distfs.server.metadata;
+package io.distfs.server.lease;
 
 import io.distfs.shared.message.Generation;
 import io.distfs.shared.message.Lease;

@@ -1,7 +1,6 @@
-package io.distfs.server.metadata;
+package io.distfs.server.lease;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.distfs.server.lease.LeaseTable;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.AwaitLease;
@@ -25,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Answers that are held back: to sessions that want to hear which leases to give back, and to those
  * that wait for leases of others. Thread-safe; never blocks.
  */
-public final class RecallLine {
+public final class RecallSender {
   /** Of one session; it needs two. */
   private static final int LISTENERS_MAX = 4;
 
@@ -57,7 +56,7 @@ public final class RecallLine {
     boolean isMet(LeaseTable table, long nowNanos);
   }
 
-  RecallLine(Leases leases) {
+  RecallSender(Leases leases) {
     this.leases = leases;
   }
 
