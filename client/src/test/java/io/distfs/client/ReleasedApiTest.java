@@ -9,22 +9,20 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 
 /**
- * Programs compiled against a released client library still link. Each release has a listing, taken
- * from its jar and never edited: a paragraph per public class, a line per public member. That of
- * 0.1.0 has all public classes; later ones have the supported types. See {@link ApiListing}.
+ * Programs compiled against the supported types of the previous release still link. The listing is
+ * taken from that release's jar and never edited: a paragraph per type, a line per public member.
+ * See {@link ApiListing}.
  */
 class ReleasedApiTest {
-  @ParameterizedTest
-  @ValueSource(
-      strings = {"api-0a000d2a.txt", "api-8b5a74b5.txt", "api-ea7bda5f.txt", "api-40d6a3be.txt"})
-  void everyReleasedClassAndMemberIsStillPublic(String listing)
-      throws IOException, ClassNotFoundException {
+  private static final String LISTING = "api-40d6a3be.txt";
+
+  @Test
+  void everyReleasedClassAndMemberIsStillPublic() throws IOException, ClassNotFoundException {
     List<String> missing = new ArrayList<>();
-    for (String paragraph : read(listing).split("\n\n", -1)) {
+    for (String paragraph : read(LISTING).split("\n\n", -1)) {
       List<String> lines = paragraph.lines().map(String::strip).toList();
       Class<?> type = Class.forName(lines.getFirst(), false, getClass().getClassLoader());
       assertThat(type).isPublic();

@@ -214,12 +214,11 @@ public final class AccessTimes {
     }
   }
 
-  /** Sends in the background what is noted for long, or much. Does not block. */
-  public void tick() {
-    tick(1);
-  }
-
-  /** Internal: as {@link #tick()}, in a cluster with so many sessions. */
+  /**
+   * Sends the noted atimes in the background once they are old or many. Does not block.
+   *
+   * @param sessions how many the cluster has
+   */
   public void tick(int sessions) {
     nowSeconds = clock.now().seconds();
     long now = clock.nanos();

@@ -6,12 +6,10 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.id.InodeId;
-import io.distfs.shared.key.KeyId;
 import io.distfs.shared.key.Token;
 import io.distfs.shared.message.AdminAnswer;
 import io.distfs.shared.message.AdminRequest;
 import io.distfs.shared.message.Answer;
-import io.distfs.shared.message.EnrolReply;
 import io.distfs.shared.message.KnownKey;
 import io.distfs.shared.message.MemberChange;
 import io.distfs.shared.message.Query;
@@ -131,14 +129,6 @@ public final class AccessClient implements AutoCloseable {
   /** Takes a key's rights away. */
   public void removeKey(int number) {
     done(new AdminRequest.RemoveKey(number));
-  }
-
-  /** Has this machine mount by its key, without a token. */
-  public EnrolReply addMount(KeyId key, String machine) {
-    return switch (ask(new AdminRequest.AddMount(key, machine))) {
-      case AdminAnswer.Enrolled enrolled -> enrolled.reply();
-      case AdminAnswer other -> throw unexpected(other);
-    };
   }
 
   /** Changes what the cluster wants of its servers. */

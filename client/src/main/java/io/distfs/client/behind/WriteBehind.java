@@ -7,7 +7,6 @@ import io.distfs.client.journal.StateRecord;
 import io.distfs.client.lease.Name;
 import io.distfs.client.lease.WriteLeases;
 import io.distfs.client.loss.LossLedger;
-import io.distfs.client.loss.MountLosses;
 import io.distfs.client.meta.DirtyChange;
 import io.distfs.client.meta.DirtyQueue;
 import io.distfs.client.meta.MetaSession;
@@ -29,7 +28,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -60,15 +58,11 @@ public final class WriteBehind {
   private @Nullable Gathering gathering;
 
   private volatile @Nullable DirtyQueue lastUsed;
-  private volatile Consumer<List<InodeId>> beforeWaited = _ -> {};
 
   /** The rest of the client. */
   public interface Owner {
     /** Returns when nothing lies in a buffer for too long. ETIMEDOUT. */
     void awaitBuffers();
-
-    /** Where losses are counted. */
-    MountLosses losses();
 
     /**
      * A change has its outcome; with an error it is lost. Releases its dirty marks. Must not block.
@@ -95,18 +89,8 @@ public final class WriteBehind {
     this.wanted = wanted;
     this.owner = owner;
     this.pace = new Pace(clock);
-    this.ledger = new LossLedger(metadata.journal(), owner.losses());
+    this.ledger = new LossLedger(metadata.journal());
     this.lock = leases.lock();
-  }
-
-  /**
-   * Sets a listener for the inodes of each {@linkplain #waited synchronous} change.
-   *
-   * @deprecated unused by the client
-   */
-  @Deprecated
-  public void beforeWaited(Consumer<List<InodeId>> listener) {
-    beforeWaited = listener;
   }
 
   /** What may be changed here alone. */
@@ -260,7 +244,6 @@ public final class WriteBehind {
     }
     boolean isKnown = false;
     try {
-      beforeWaited.accept(inodes);
       T result = change.get();
       isKnown = true;
       return result;
@@ -364,16 +347,6 @@ public final class WriteBehind {
   /** Internal: the acknowledged changes that are lost or at risk. */
   public LossLedger ledger() {
     return ledger;
-  }
-
-  /**
-   * What is lost whose callers cannot be told any more.
-   *
-   * @deprecated unused by the client
-   */
-  @Deprecated
-  public MountLosses losses() {
-    return owner.losses();
   }
 
   /** Sends what is due. Does not block. */

@@ -92,16 +92,9 @@ public final class BlockClient implements AutoCloseable {
    *
    * <p>The deadline counts only time in which no upload makes progress.
    *
+   * @param format the block is compressed if that is wanted and pays
    * @return what a command may name now: every server listed has forced the block
    * @throws FsException ENOSPC; ETIMEDOUT if no majority took it in time; EIO if the session ended
-   */
-  public BlockInfo write(MetaSession session, Payload data, BlockPiece.Hint hint) {
-    return write(session, data, hint, BlockFormat.PLAIN);
-  }
-
-  /**
-   * As {@link #write(MetaSession, Payload, BlockPiece.Hint)}, compressed if that is wanted and
-   * pays.
    */
   public BlockInfo write(
       MetaSession session, Payload data, BlockPiece.Hint hint, BlockFormat format) {

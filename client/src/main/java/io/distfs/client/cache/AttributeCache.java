@@ -16,12 +16,6 @@ import org.jspecify.annotations.Nullable;
  * the inode last changed in a way not known here is not believed. Thread-safe.
  */
 public final class AttributeCache {
-  /**
-   * The fixed limit of version 0.1.
-   *
-   * @deprecated the limit depends on the heap
-   */
-  @Deprecated public static final int ENTRIES_MAX = 1 << 17;
 
   /** No lease covers the time of access, by which programs tell what is still used elsewhere. */
   private static final long AGE_NANOS_MAX = TimeUnit.HOURS.toNanos(1);
@@ -57,12 +51,10 @@ public final class AttributeCache {
     this.othersInvalidatedNanos = clock.nanos();
   }
 
-  /** Takes attributes from an answer to a question sent then; gives back the newest known. */
-  public Attributes put(Attributes attributes, long askedNanos) {
-    return put(attributes, askedNanos, false);
-  }
-
-  /** Internal: as {@link #put(Attributes, long)}; prefetched attributes are evicted first. */
+  /**
+   * Caches the attributes from a query sent at that time, and returns the newest known. Prefetched
+   * attributes are evicted first.
+   */
   public Attributes put(Attributes attributes, long askedNanos, boolean isPrefetched) {
     InodeId inode = attributes.inode();
     lock.lock();

@@ -33,22 +33,9 @@ import org.jspecify.annotations.Nullable;
  * name comes whose place in the order of changes is not known.
  */
 public final class CompleteDirectories {
-  /**
-   * The fixed limit of version 0.1.
-   *
-   * @deprecated the limit depends on the heap
-   */
-  @Deprecated public static final int DIRECTORIES_MAX = 1 << 14;
 
   /** Greatest number of names of one directory. */
   public static final int NAMES_MAX = 1 << 16;
-
-  /**
-   * The fixed limit of version 0.1.
-   *
-   * @deprecated the limit depends on the heap
-   */
-  @Deprecated public static final int NAMES_TOTAL_MAX = 1 << 18;
 
   /** Heap of an entry without the bytes of its name. */
   static final int ENTRY_BYTES = 144;
@@ -69,12 +56,6 @@ public final class CompleteDirectories {
   /** Heap of the entries of all directories. */
   @GuardedBy("lock")
   private long entryBytes;
-
-  /** A name, with its cookie while the directory can be listed. */
-  public record Entry(FileName name, InodeId inode, long cookie) {}
-
-  /** The names of a directory in the order of their cookies, and the directory above. */
-  public record Names(List<Entry> entries, InodeId parent) {}
 
   private static final class Directory {
     final Map<FileName, DirectoryEntry> names = new LinkedHashMap<>();
@@ -152,23 +133,6 @@ public final class CompleteDirectories {
     } finally {
       lock.unlock();
     }
-  }
-
-  /**
-   * All names of a directory; null if they are more than that, or it cannot be listed from here.
-   *
-   * @deprecated unused by the client, which lists by pages
-   */
-  @Deprecated
-  public @Nullable Names names(InodeId inode, int countMax) {
-    Page page = page(inode, 0, countMax);
-    return page == null || !page.end
-        ? null
-        : new Names(
-            page.entries.stream()
-                .map(one -> new Entry(one.name(), one.inode(), one.cookie()))
-                .toList(),
-            page.parent);
   }
 
   /** Internal: entries without attributes, and whether they are the last. */
@@ -289,18 +253,10 @@ public final class CompleteDirectories {
   }
 
   /**
-   * An own change made the name lead there.
+   * This client has added a directory entry.
    *
-   * @param isInOrder whether the servers will carry out such changes as they are told of here
-   * @deprecated unused by the client; records the entry as a regular file
+   * @param isInOrder whether the servers will apply such changes in the order of these calls
    */
-  @Deprecated
-  @SuppressWarnings("InlineMeSuggester") // callers have to supply the real type
-  public void added(InodeId parent, FileName name, InodeId inode, boolean isInOrder) {
-    added(parent, name, inode, FileType.REGULAR, isInOrder);
-  }
-
-  /** Internal: as {@link #added(InodeId, FileName, InodeId, boolean)}, with the entry's type. */
   public void added(
       InodeId parent, FileName name, InodeId inode, FileType type, boolean isInOrder) {
     lock.lock();

@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,12 +23,6 @@ import org.jspecify.annotations.Nullable;
  * same directory is not taken: it may be older. That is what {@link #stamp} is for.
  */
 public final class NameCache {
-  /**
-   * The fixed limit of version 0.1.
-   *
-   * @deprecated the limit depends on the heap
-   */
-  @Deprecated public static final int ENTRIES_MAX = 1 << 17;
 
   /** Heap of an entry without the bytes of its name. */
   private static final int ENTRY_BYTES = 168;
@@ -113,12 +106,6 @@ public final class NameCache {
     } finally {
       lock.unlock();
     }
-  }
-
-  /** Paths of inodes for people, as far as the names are remembered now. Looks at all of them. */
-  public Function<InodeId, String> paths() {
-    Map<InodeId, Footprint.Entry> names = entriesByInode();
-    return inode -> path(names, inode);
   }
 
   /** The last known directory entry of each inode, in a new map. */

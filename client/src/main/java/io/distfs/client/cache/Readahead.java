@@ -30,12 +30,7 @@ public final class Readahead {
   private long expected;
   private long fetchedTo;
 
-  /** Never more than so many bytes ahead. */
-  public Readahead(int windowBytesMax) {
-    this(() -> windowBytesMax);
-  }
-
-  /** With a maximum that may change. */
+  /** Never reads further ahead than the maximum, which may change. */
   public Readahead(IntSupplier windowBytesMax) {
     this.windowBytesMax = windowBytesMax;
     this.windowBytesCap = windowBytesMax.getAsInt();

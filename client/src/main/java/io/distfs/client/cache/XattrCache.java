@@ -19,24 +19,11 @@ import org.jspecify.annotations.Nullable;
  * not cost a round trip each.
  */
 public final class XattrCache {
-  /**
-   * The fixed limit of version 0.1.
-   *
-   * @deprecated the limit depends on the heap
-   */
-  @Deprecated public static final int INODES_MAX = 1 << 14;
 
   /** Greatest number of values of one inode, and of bytes of one value. */
   public static final int VALUES_MAX = 16;
 
   private static final int VALUE_BYTES_MAX = 4096;
-
-  /**
-   * The fixed limit of version 0.1.
-   *
-   * @deprecated the limit depends on the heap
-   */
-  @Deprecated public static final int BYTES_MAX = 16 << 20;
 
   /** About what the heap takes for a name and a value beside their bytes. */
   private static final int OVERHEAD_BYTES = 128;

@@ -23,8 +23,6 @@ import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.message.Recalled;
 import io.distfs.shared.message.VectorRead;
-import io.distfs.shared.message.VerifyQuestion;
-import io.distfs.shared.message.VerifyReport;
 import io.distfs.shared.message.WithdrawLock;
 import io.distfs.shared.transport.BlockRpcs;
 import io.distfs.shared.transport.ClusterRpcs;
@@ -32,7 +30,6 @@ import io.distfs.shared.transport.Flow;
 import io.distfs.shared.transport.Lane;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.MetadataRpcs;
-import io.distfs.shared.transport.MonitoringRpcs;
 import io.distfs.shared.transport.Payload;
 import io.distfs.shared.transport.Reply;
 import io.distfs.shared.transport.Rpc;
@@ -147,11 +144,6 @@ public final class RpcServerCalls implements ServerCalls, LeaseCalls {
   public CompletableFuture<ClusterState> cluster(HostPort to, Duration deadline) {
     return rpc.call(to, Lane.CONTROL_EXPRESS, ClusterRpcs.CLUSTER, Empty.MESSAGE, deadline)
         .thenApply(heard);
-  }
-
-  @Override
-  public CompletableFuture<VerifyReport> verify(HostPort to, Duration deadline) {
-    return rpc.question(to, MonitoringRpcs.VERIFY, new VerifyQuestion.Now(), deadline);
   }
 
   @Override

@@ -13,7 +13,6 @@ import io.distfs.shared.message.BlockRead;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.KeepAlive;
 import io.distfs.shared.message.VectorRead;
-import io.distfs.shared.message.VerifyReport;
 import io.distfs.shared.message.WithdrawLock;
 import io.distfs.shared.transport.LinkMonitor;
 import io.distfs.shared.transport.Payload;
@@ -40,9 +39,6 @@ public interface ServerCalls extends MetaCalls, AutoCloseable {
 
   /** The cluster as that server sees it. */
   CompletableFuture<ClusterState> cluster(HostPort to, Duration deadline);
-
-  /** Checks the whole metadata structure on that server. */
-  CompletableFuture<VerifyReport> verify(HostPort to, Duration deadline);
 
   /** One piece of a block but not its last; takes over the data. */
   CompletableFuture<Void> sendPiece(HostPort to, BlockPiece piece, Payload data, Duration deadline);

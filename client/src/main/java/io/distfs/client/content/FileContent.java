@@ -54,14 +54,6 @@ public final class FileContent {
    * Nothing known yet.
    *
    * @param errors takes what is lost
-   */
-  public FileContent(InodeId inode, ChunkPool pool, WriteErrors errors) {
-    this(inode, pool, errors, (_, _) -> {});
-  }
-
-  /**
-   * As {@link #FileContent(InodeId, ChunkPool, WriteErrors)}.
-   *
    * @param undeliverable sees each batch that is given up, oldest first, with the size of the file;
    *     called under the lock
    */

@@ -85,16 +85,9 @@ public final class CachedBlocks implements AutoCloseable {
     }
   }
 
-  /** Fills the destination from a block. Errors as {@link BlockClient#read}. */
-  public void read(BlockInfo block, int offset, ByteBuffer destination, boolean sequential) {
-    read(
-        List.of(new Target(block, offset, destination, block.logicalLength())),
-        sequential,
-        Duration.ZERO);
-  }
-
   /**
-   * Fills all targets; the small ones that are missing are fetched together.
+   * Fills all targets; the small ones that are missing are fetched together. Errors as {@link
+   * BlockClient#read}.
    *
    * @param before how much of the deadline earlier attempts have used up
    */
@@ -177,14 +170,6 @@ public final class CachedBlocks implements AutoCloseable {
   /** As {@link BlockClient#announce}. */
   public void announce(List<BlockInfo> soon, Supplier<List<BlockInfo>> later) {
     client.announce(soon, later);
-  }
-
-  /** Begins to fetch the spans of a range that are not here, as far as the limit allows. */
-  public void prefetch(BlockInfo block, int offset, int length) {
-    int end = Math.min(block.logicalLength(), offset + length);
-    for (int at = offset; at < end; at += SPAN_BYTES) {
-      boolean _ = prefetch(List.of(new BlockSlice(block, at, Math.min(SPAN_BYTES, end - at))));
-    }
   }
 
   /** Begins to fetch what is missing of these slices; false if there was no room for all of it. */

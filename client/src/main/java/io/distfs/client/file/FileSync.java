@@ -4,7 +4,7 @@ import io.distfs.client.behind.WriteBehind;
 import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.Deadline;
 import io.distfs.client.content.ChunkPool;
-import io.distfs.client.loss.MountLosses;
+import io.distfs.client.loss.LossWatch;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.InodeId;
 import java.time.Duration;
@@ -48,7 +48,7 @@ final class FileSync {
   }
 
   void syncAll() {
-    MountLosses.Watch watch = parts.ledger().watchMount();
+    LossWatch watch = parts.ledger().watchMount();
     FsException lost = buffered.empty(null);
     behind.commit();
     parts.ledger().reportToSyncfs(watch, lost);

@@ -90,14 +90,10 @@ public final class OpenFiles {
     }
   }
 
-  /** Opens a file and truncates it, with one command to the server. */
-  public OpenDescriptor openTruncated(InodeId inode, Credentials credentials) {
-    return openTruncated(inode, credentials, () -> {});
-  }
-
   /**
-   * Internal: as {@link #openTruncated(InodeId, Credentials)}, with a step that runs once closed
-   * files are ordered.
+   * Opens a file and truncates it, with one command to the server.
+   *
+   * @param prepare runs once closed files are ordered
    */
   public OpenDescriptor openTruncated(InodeId inode, Credentials credentials, Runnable prepare) {
     AttributeChange empty = AttributeChange.ofSize(0);

@@ -100,16 +100,6 @@ public final class LeaseKeeper {
     }
 
     /**
-     * As {@link #forget}.
-     *
-     * @deprecated never called
-     */
-    @Deprecated
-    default long forgetDirectory(InodeId directory) {
-      return forget(directory);
-    }
-
-    /**
      * Has it answer nothing out of its caches any more that it has of the content of open files.
      * Nobody takes that back: leases from before a new leader, or from before they lapsed, are
      * unknown to the servers.
@@ -184,14 +174,6 @@ public final class LeaseKeeper {
   public void setPaused(boolean isPaused) {
     recalls.setPaused(isPaused);
   }
-
-  /**
-   * Does nothing.
-   *
-   * @deprecated leases are released only when the leader recalls them
-   */
-  @Deprecated
-  public void changing(List<InodeId> inodes) {}
 
   /** Internal: passes the recalls of lock delegations to a listener, which must not block. */
   public void onDelegationRecall(BiConsumer<SessionId, AwaitRecall.Recall> listener) {

@@ -67,14 +67,10 @@ public final class LeasedCalls implements MetaCalls {
     this.clock = clock;
   }
 
-  /** From now on this has all leave that was changed ahead, and ends when that is committed. */
-  public void pushAheadBy(Supplier<CompletableFuture<Void>> push) {
-    pushUpToBy(_ -> push.get());
-  }
-
   /**
-   * As {@link #pushAheadBy}. The function receives the file if its upload may send the query, which
-   * must not wait for the changes behind its own barrier. Other queries have to see those.
+   * Sets the function that sends what is written behind, and completes once that is committed. It
+   * receives the file if its upload may send the query, which must not wait for the changes behind
+   * its own barrier. Other queries have to see those.
    */
   public void pushUpToBy(Function<@Nullable InodeId, CompletableFuture<Void>> push) {
     pushAhead = push;

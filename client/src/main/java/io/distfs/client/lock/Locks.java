@@ -1,7 +1,6 @@
 package io.distfs.client.lock;
 
 import io.distfs.client.call.Waiting;
-import io.distfs.client.clock.ClientClock;
 import io.distfs.client.file.Files;
 import io.distfs.client.file.OpenDescriptor;
 import io.distfs.client.journal.InheritedState;
@@ -72,16 +71,6 @@ public final class Locks {
   private final ClosingOpens closing = new ClosingOpens();
 
   private volatile Consumer<Handle> onGranted = _ -> {};
-
-  /** Locks of these files, all decided by the servers. */
-  public Locks(MetadataClient metadata, Files files, Executor background) {
-    this(
-        metadata,
-        files,
-        background,
-        new Delegations(metadata, ClientClock.system(), background, () -> false));
-    metadata.onTick(_ -> delegations.tick(this::isLocked));
-  }
 
   /** Locks of these files; the caller ticks the delegations. */
   public Locks(MetadataClient metadata, Files files, Executor background, Delegations delegations) {

@@ -20,7 +20,7 @@ public final class DescriptorErrors {
   private final StateJournal journal;
   private final InodeId inode;
   private final WriteErrors errors;
-  private final MountLosses.Watch mount;
+  private final LossWatch mount;
   private final ReentrantLock lock = Scheduler.current().newLock();
 
   /** The only cursor that starts before the open, at an error that no fsync has reported. */

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Errors of writes to files that nobody has open, for whoever opens them next: the newest ones, as
  * the kernel keeps them while it remembers the inode. Thread-safe.
  */
-public final class KeptErrors {
+final class KeptErrors {
   private static final int FILES_MAX = 1000;
 
   private final AtomicBoolean any = new AtomicBoolean();
@@ -26,10 +26,6 @@ public final class KeptErrors {
   private final SequencedMap<InodeId, WriteErrors> errors = new LinkedHashMap<>();
 
   private final StateJournal journal;
-
-  public KeptErrors() {
-    this(StateJournal.NONE);
-  }
 
   /** Errors that outlive the process. */
   KeptErrors(StateJournal journal) {
@@ -49,7 +45,7 @@ public final class KeptErrors {
   }
 
   /** The last use of a file ends. */
-  public void keep(InodeId inode, WriteErrors ofFile) {
+  void keep(InodeId inode, WriteErrors ofFile) {
     if (!ofFile.areToBeKept()) {
       ofFile.discard();
       return;
@@ -66,12 +62,12 @@ public final class KeptErrors {
   }
 
   /** Whether any file has ever lost bytes, open or not. */
-  public boolean wereAny() {
+  boolean wereAny() {
     return any.get();
   }
 
   /** What no fsync(2) was told of, left to whoever opens the file; null if there is nothing. */
-  public @Nullable FsException untold(InodeId inode) {
+  @Nullable FsException untold(InodeId inode) {
     lock.lock();
     try {
       WriteErrors found = errors.get(inode);
@@ -82,7 +78,7 @@ public final class KeptErrors {
   }
 
   /** The file was emptied. */
-  public void forgive(InodeId inode) {
+  void forgive(InodeId inode) {
     lock.lock();
     try {
       WriteErrors found = errors.get(inode);
@@ -95,7 +91,7 @@ public final class KeptErrors {
   }
 
   /** A file is used again: what was kept of it, or none. */
-  public WriteErrors take(InodeId inode) {
+  WriteErrors take(InodeId inode) {
     lock.lock();
     try {
       WriteErrors found = errors.remove(inode);

@@ -12,9 +12,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Internal: a mount's record of acknowledged changes that are lost or at risk, and of the calls
- * that have yet to report them. The entries are journaled, so a successor continues with them.
- * Thread-safe; waits for nothing.
+ * A mount's record of acknowledged changes that are lost or at risk, and of the calls that have yet
+ * to report them. The entries are journaled, so a successor continues with them. Thread-safe; waits
+ * for nothing.
  *
  * <pre>
  * loss                                file error   mount error   fence   unsaved list
@@ -44,16 +44,22 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LossLedger {
   private final StateJournal journal;
-  private final MountLosses mount;
+
+  /**
+   * Losses that belong to no open file. Any program may have built on them, so each open of that
+   * time reports them once, and so do later opens until one has.
+   */
+  private final WriteErrors mount;
+
   private final KeptErrors kept;
   private final LossFence fence;
   private final Unsaved unsaved;
   private final DirtyMarks marks;
   private final FailedCloses failedCloses;
 
-  public LossLedger(StateJournal journal, MountLosses mount) {
+  public LossLedger(StateJournal journal) {
     this.journal = journal;
-    this.mount = mount;
+    this.mount = new WriteErrors(() -> {}, StateRecord.Errors.MOUNT, journal);
     this.kept = new KeptErrors(journal);
     this.fence = new LossFence(journal);
     this.unsaved = new Unsaved(journal);
@@ -103,7 +109,7 @@ public final class LossLedger {
   public void loseMarked(StateRecord.Dirty dirty, Consumer<FsException> failFile) {
     FsException cause =
         new FsException(Errno.EIO, "the mount's daemon died before the servers confirmed them");
-    mount.add(cause);
+    mount.add(cause, 0);
     if (dirty.isFile()) {
       failFile.accept(cause);
     }
@@ -115,7 +121,7 @@ public final class LossLedger {
 
   /** Records a loss that any program on this mount may have built on. */
   public void addMountError(FsException cause) {
-    mount.add(cause);
+    mount.add(cause, 0);
   }
 
   /** Fails the next change and the next fsync of each inode. */
@@ -194,8 +200,8 @@ public final class LossLedger {
   }
 
   /** Begins the reports of mount errors to one open, or to one syncfs. */
-  public MountLosses.Watch watchMount() {
-    return mount.watch();
+  public LossWatch watchMount() {
+    return new LossWatch(mount, journal);
   }
 
   /** Throws EIO if this is the first change of one of the inodes since it was fenced. */
@@ -204,14 +210,14 @@ public final class LossLedger {
   }
 
   /** Throws what an fsync of a directory has to report. */
-  public void reportToDirectoryFsync(InodeId directory, MountLosses.Watch watch) {
+  public void reportToDirectoryFsync(InodeId directory, LossWatch watch) {
     reportToFsync(directory, watch, () -> {});
   }
 
   /**
    * One call consumes all three entries and throws the last, since they mostly stem from one loss.
    */
-  void reportToFsync(InodeId inode, MountLosses.Watch watch, Runnable reportFileError) {
+  void reportToFsync(InodeId inode, LossWatch watch, Runnable reportFileError) {
     try {
       watch.report();
     } finally {
@@ -228,7 +234,7 @@ public final class LossLedger {
    *
    * @param fileError the first that its flushes met, if any
    */
-  public void reportToSyncfs(MountLosses.Watch watch, @Nullable FsException fileError) {
+  public void reportToSyncfs(LossWatch watch, @Nullable FsException fileError) {
     watch.report();
     if (fileError != null) {
       throw new FsException(fileError.errno(), "some written data is not durable", fileError);

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Written data that was lost without anybody left to tell: named here and in the log. Thread-safe.
  */
-public final class Unsaved {
+final class Unsaved {
   private static final Logger LOG = LoggerFactory.getLogger(Unsaved.class);
 
   /** Greatest number of lines kept; the log has them all. */
@@ -29,10 +29,6 @@ public final class Unsaved {
   private final List<String> lines = new ArrayList<>();
 
   private final StateJournal journal;
-
-  public Unsaved() {
-    this(StateJournal.NONE);
-  }
 
   /** Lines that outlive the process. */
   Unsaved(StateJournal journal) {
@@ -55,7 +51,7 @@ public final class Unsaved {
   }
 
   /** Names lost data; 0 bytes if the amount is not known here. */
-  public void add(InodeId inode, long bytes, String reason) {
+  void add(InodeId inode, long bytes, String reason) {
     add(
         "inode "
             + inode
@@ -66,7 +62,7 @@ public final class Unsaved {
   }
 
   /** Names something else that is lost. */
-  public void add(String line) {
+  void add(String line) {
     LOG.error("{}", line);
     count.increment();
     lock.lock();
@@ -81,7 +77,7 @@ public final class Unsaved {
   }
 
   /** The lines so far. */
-  public List<String> lines() {
+  List<String> lines() {
     lock.lock();
     try {
       return List.copyOf(lines);
@@ -91,7 +87,7 @@ public final class Unsaved {
   }
 
   /** How many losses were added, including those beyond the lines kept. */
-  public long count() {
+  long count() {
     return count.sum();
   }
 }

@@ -50,12 +50,8 @@ public final class WriteErrors {
   private @Nullable FsException last;
 
   /**
-   * @param onLoss called for each
+   * @param onLoss called for each loss
    */
-  public WriteErrors(Runnable onLoss) {
-    this(onLoss, StateRecord.Errors.MOUNT, StateJournal.NONE);
-  }
-
   WriteErrors(Runnable onLoss, InodeId inode, StateJournal journal) {
     this.onLoss = onLoss;
     this.inode = inode;
@@ -161,7 +157,7 @@ public final class WriteErrors {
   }
 
   /** Errors after that point, for a caller who is told of them. */
-  public News tell(long seen, boolean byFsync) {
+  News tell(long seen, boolean byFsync) {
     lock.lock();
     try {
       News news = newsSince(seen);
@@ -252,7 +248,7 @@ public final class WriteErrors {
   }
 
   /** Names lost bytes nobody was told of. */
-  public void nameUnreported(InodeId inode, Unsaved unsaved) {
+  void nameUnreported(InodeId inode, Unsaved unsaved) {
     FsException error;
     long bytes;
     lock.lock();

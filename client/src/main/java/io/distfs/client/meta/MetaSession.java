@@ -184,16 +184,6 @@ public final class MetaSession {
     return send(make, timeout(false));
   }
 
-  /**
-   * As {@link #submit(Mutation)} for a mutation that makes an inode, whose id it is given.
-   *
-   * @deprecated unused by the client; call {@link MetadataClient#make(Function)}
-   */
-  @Deprecated
-  public CompletableFuture<Outcome> submitMake(Function<InodeId, Mutation> make) {
-    return submitMake(make, false);
-  }
-
   /** As {@link #submit(Mutation, boolean)} for one that makes an inode, whose id it is given. */
   CompletableFuture<Outcome> submitMake(Function<InodeId, Mutation> make, boolean awaitsDecision) {
     refillInodes();
@@ -418,11 +408,6 @@ public final class MetaSession {
       }
     }
     return wasAlive;
-  }
-
-  /** How many mutations are open. */
-  int openCount() {
-    return pipeline.openCount();
   }
 
   private CompletableFuture<Outcome> send(Supplier<@Nullable Mutation> supplier, Timeout timeout) {

@@ -450,16 +450,6 @@ public final class MetadataClient implements AutoCloseable {
     }
   }
 
-  /**
-   * Sends a query once, without waiting; the consumer of the response must not block.
-   *
-   * @deprecated unused by the client; call {@link #query}
-   */
-  @Deprecated
-  public void queryAhead(Query query, Consumer<Answer> onAnswer) {
-    questions.askAhead(query, onAnswer);
-  }
-
   /** Internal: one attempt, which does not wait for a leader. A refusal is returned. */
   public Answer prefetch(Query.Prefetch query) {
     return questions.askOnce(query);

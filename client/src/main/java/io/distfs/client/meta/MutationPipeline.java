@@ -588,16 +588,6 @@ final class MutationPipeline {
     }
   }
 
-  /** How many are open. */
-  int openCount() {
-    lock.lock();
-    try {
-      return open.size();
-    } finally {
-      lock.unlock();
-    }
-  }
-
   @GuardedBy("lock")
   private void signal() {
     changes++;

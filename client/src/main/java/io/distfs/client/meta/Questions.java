@@ -14,13 +14,9 @@ import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.transport.NotLeaderException;
 import java.time.Duration;
-import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Brings questions to whoever leads, and their answers back. Thread-safe. */
 final class Questions {
-  private static final Logger LOG = LoggerFactory.getLogger(Questions.class);
 
   private static final Duration ATTEMPT_LIMIT = Duration.ofSeconds(3);
 
@@ -110,31 +106,6 @@ final class Questions {
       return Waiting.on(calls.query(leader, query, ATTEMPT_LIMIT), deadline, "query");
     } catch (NotLeaderException e) {
       throw new FsException(Errno.EHOSTDOWN, leader + " is not the leader", e);
-    }
-  }
-
-  /** One try. Who needs an answer that has not come asks again, and hears of a failure then. */
-  void askAhead(Query query, Consumer<Answer> onAnswer) {
-    HostPort leader = leaders.known();
-    if (leader != null) {
-      var _ =
-          calls
-              .query(leader, query, ATTEMPT_LIMIT)
-              .thenAccept(onAnswer)
-              .exceptionally(
-                  thrown -> {
-                    logFailure(query, Waiting.failure(thrown));
-                    return null;
-                  });
-    }
-  }
-
-  /** A refusal is usual for what is asked ahead; anything else is a defect. */
-  private static void logFailure(Query query, RuntimeException failure) {
-    if (failure instanceof FsException || failure instanceof NotLeaderException) {
-      LOG.debug("{} was asked ahead in vain", query, failure);
-    } else {
-      LOG.error("prefetch of {} failed", query, failure);
     }
   }
 

@@ -24,7 +24,6 @@ import io.distfs.client.lease.WriteLeases;
 import io.distfs.client.lock.Delegations;
 import io.distfs.client.lock.Locks;
 import io.distfs.client.lock.SqliteLocks;
-import io.distfs.client.loss.MountLosses;
 import io.distfs.client.meta.MetaSession;
 import io.distfs.client.meta.MetadataClient;
 import io.distfs.client.namespace.DirtyOutcomes;
@@ -256,14 +255,12 @@ final class ClientAssembly {
 
   /** Routes callbacks to parts that are built after their callers, but before connecting. */
   private static final class Late implements MetadataClient.Owner, WriteBehind.Owner {
-    private final MountLosses losses;
     private final StateJournal journal;
     private final FrontEnd frontEnd = new FrontEnd();
     private volatile @Nullable Wired wired;
 
     Late(StateJournal journal) {
       this.journal = journal;
-      this.losses = new MountLosses(journal);
     }
 
     @Override
@@ -303,11 +300,6 @@ final class ClientAssembly {
     @Override
     public void awaitBuffers() {
       wired().files.awaitOverdue();
-    }
-
-    @Override
-    public MountLosses losses() {
-      return losses;
     }
 
     @Override

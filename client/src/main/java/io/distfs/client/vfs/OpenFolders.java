@@ -2,7 +2,7 @@ package io.distfs.client.vfs;
 
 import io.distfs.client.journal.StateRecord;
 import io.distfs.client.loss.LossLedger;
-import io.distfs.client.loss.MountLosses;
+import io.distfs.client.loss.LossWatch;
 import io.distfs.client.meta.HeldInodes;
 import io.distfs.shared.id.InodeId;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,7 +17,7 @@ final class OpenFolders implements HeldInodes {
   private final LossLedger ledger;
   private final ConcurrentHashMap<InodeId, Open> opens = new ConcurrentHashMap<>();
 
-  private record Open(int count, MountLosses.Watch watch) {
+  private record Open(int count, LossWatch watch) {
     @Nullable Open closed() {
       if (count > 1) {
         return plus(-1);
@@ -44,7 +44,7 @@ final class OpenFolders implements HeldInodes {
     open(inode, watch -> watch.recordAs(inode, 0));
   }
 
-  private void open(InodeId inode, Consumer<MountLosses.Watch> first) {
+  private void open(InodeId inode, Consumer<LossWatch> first) {
     Open _ =
         opens.compute(
             inode,
@@ -52,7 +52,7 @@ final class OpenFolders implements HeldInodes {
               if (open != null) {
                 return open.plus(1);
               }
-              MountLosses.Watch watch = ledger.watchMount();
+              LossWatch watch = ledger.watchMount();
               first.accept(watch);
               return new Open(1, watch);
             });

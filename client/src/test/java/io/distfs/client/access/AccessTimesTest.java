@@ -65,7 +65,7 @@ class AccessTimesTest {
 
   private void later(Duration time) {
     clock.advance(time);
-    times.tick();
+    times.tick(1);
   }
 
   private List<InodeId> inodesSent() {
@@ -82,7 +82,7 @@ class AccessTimesTest {
     assertThat(moved).isEqualTo(clock.now());
     assertThat(times.merged(file).times().atime()).isEqualTo(moved);
     assertThat(times.merged(file).times().ctime()).isEqualTo(file.times().ctime());
-    times.tick();
+    times.tick(1);
     assertThat(sent).isEmpty();
     later(AccessTimes.AGE_MAX);
     later(AccessTimes.AGE_MAX);
@@ -131,7 +131,7 @@ class AccessTimesTest {
     Timestamp _ = alone.read(file(1), null);
     for (int i = 0; i < 4; i++) {
       clock.advance(AccessTimes.AGE_MAX);
-      alone.tick();
+      alone.tick(1);
     }
     assertThat(sent).hasSize(1);
     assertThat(doubted).containsExactly(new InodeId(1));
@@ -201,7 +201,7 @@ class AccessTimesTest {
     for (long id = 1; id <= AccessTimes.INODES_MAX / 8; id++) {
       Timestamp _ = times.read(file(id), null);
     }
-    times.tick();
+    times.tick(1);
     assertThat(inodesSent()).hasSize(AccessTimes.INODES_MAX / 8);
   }
 

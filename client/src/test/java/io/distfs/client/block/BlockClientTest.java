@@ -61,7 +61,7 @@ final class BlockClientTest {
 
   private BlockInfo write(BlockClient through, int bytes) {
     try (Payload payload = Payload.of(ByteBuffer.allocate(bytes))) {
-      return through.write(metadata.session(), payload, HINT);
+      return through.write(metadata.session(), payload, HINT, BlockFormat.PLAIN);
     }
   }
 

@@ -69,7 +69,8 @@ final class SlowReplicaTest {
   private BlockInfo write() {
     metadata.connect();
     try (Payload payload = Payload.of(ByteBuffer.allocate(10_000))) {
-      return blocks.write(metadata.session(), payload, new BlockPiece.Hint(InodeId.ROOT, 0, 0));
+      return blocks.write(
+          metadata.session(), payload, new BlockPiece.Hint(InodeId.ROOT, 0, 0), BlockFormat.PLAIN);
     }
   }
 

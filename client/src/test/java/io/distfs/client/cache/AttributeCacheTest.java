@@ -20,7 +20,7 @@ class AttributeCacheTest {
 
   @Test
   void whatHasNoExtendedAttributesIsBelievedToHaveNoneForItsTime() {
-    Attributes _ = cache.put(attributes(1, true), clock.nanos());
+    Attributes _ = cache.put(attributes(1, true), clock.nanos(), false);
     assertThat(cache.isBare(INODE)).isTrue();
     clock.advance(Duration.ofSeconds(1));
     assertThat(cache.isBare(INODE)).isFalse();
@@ -28,7 +28,7 @@ class AttributeCacheTest {
 
   @Test
   void attributesThatSayNothingOfExtendedAttributesAreNotTakenForNone() {
-    Attributes _ = cache.put(attributes(1, false), clock.nanos());
+    Attributes _ = cache.put(attributes(1, false), clock.nanos(), false);
     assertThat(cache.isBare(INODE)).isFalse();
   }
 
@@ -37,21 +37,21 @@ class AttributeCacheTest {
     long asked = clock.nanos();
     clock.advance(Duration.ofMillis(1));
     cache.invalidate(INODE);
-    Attributes _ = cache.put(attributes(1, true), asked);
+    Attributes _ = cache.put(attributes(1, true), asked, false);
     assertThat(cache.get(INODE)).isNull();
     assertThat(cache.isBare(INODE)).isFalse();
     clock.advance(Duration.ofMillis(1));
-    Attributes _ = cache.put(attributes(2, true), clock.nanos());
+    Attributes _ = cache.put(attributes(2, true), clock.nanos(), false);
     assertThat(cache.isBare(INODE)).isTrue();
   }
 
   @Test
   void anAnswerThatWasOnItsWayDuringAChangeOfWhatWasKnownIsNotBelieved() {
-    Attributes _ = cache.put(attributes(1, false), clock.nanos());
+    Attributes _ = cache.put(attributes(1, false), clock.nanos(), false);
     long asked = clock.nanos();
     clock.advance(Duration.ofMillis(1));
     cache.invalidate(INODE);
-    Attributes _ = cache.put(attributes(1, false), asked);
+    Attributes _ = cache.put(attributes(1, false), asked, false);
     assertThat(cache.get(INODE)).isNull();
   }
 
@@ -60,7 +60,7 @@ class AttributeCacheTest {
     long sent = clock.nanos();
     clock.advance(Duration.ofMillis(1));
     invalidateOthers(10_000);
-    Attributes _ = cache.put(attributes(1, true), sent);
+    Attributes _ = cache.put(attributes(1, true), sent, false);
     assertThat(cache.get(INODE)).isNotNull();
   }
 
@@ -70,7 +70,7 @@ class AttributeCacheTest {
     clock.advance(Duration.ofMillis(1));
     cache.invalidate(INODE);
     invalidateOthers(100_000);
-    Attributes _ = cache.put(attributes(1, true), sent);
+    Attributes _ = cache.put(attributes(1, true), sent, false);
     assertThat(cache.get(INODE)).isNull();
   }
 
@@ -80,8 +80,8 @@ class AttributeCacheTest {
 
   @Test
   void anOlderVersionDoesNotReplaceANewerOne() {
-    Attributes newer = cache.put(attributes(2, false), clock.nanos());
-    assertThat(cache.put(attributes(1, true), clock.nanos())).isSameAs(newer);
+    Attributes newer = cache.put(attributes(2, false), clock.nanos(), false);
+    assertThat(cache.put(attributes(1, true), clock.nanos(), false)).isSameAs(newer);
     assertThat(cache.isBare(INODE)).isFalse();
   }
 

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class ReadaheadTest {
   private static final int READ = 128 << 10;
-  private final Readahead readahead = new Readahead(8 << 20);
+  private final Readahead readahead = new Readahead(() -> 8 << 20);
 
   @Test
   void largeRequestsMayOvertakeEachOther() {

@@ -32,7 +32,6 @@ import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.message.VectorRead;
-import io.distfs.shared.message.VerifyReport;
 import io.distfs.shared.message.WithdrawLock;
 import io.distfs.shared.transport.LinkMonitor;
 import io.distfs.shared.transport.NotLeaderException;
@@ -378,11 +377,6 @@ public class FakeCluster implements ServerCalls {
   @Override
   public CompletableFuture<ClusterState> cluster(HostPort to, Duration deadline) {
     return call(to, "cluster", () -> new ClusterState(map, at(to), leader, List.of()));
-  }
-
-  @Override
-  public CompletableFuture<VerifyReport> verify(HostPort to, Duration deadline) {
-    return CompletableFuture.failedFuture(new FsException(Errno.EOPNOTSUPP, "fake"));
   }
 
   @Override

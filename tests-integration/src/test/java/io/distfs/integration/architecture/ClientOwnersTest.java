@@ -32,9 +32,7 @@ class ClientOwnersTest {
           .resideOutsideOfPackage("..loss")
           .should()
           .dependOnClassesThat()
-          .haveNameMatching(".*\\.(KeptErrors|Unsaved|LossFence|DirtyMarks)")
-          .orShould()
-          .accessTargetWhere(member("MountLosses", "add|watch"));
+          .haveNameMatching(".*\\.(KeptErrors|Unsaved|LossFence|DirtyMarks)");
 
   @ArchTest
   static final ArchRule onlyTheLedgerConsumesErrors =
@@ -44,7 +42,7 @@ class ClientOwnersTest {
           .should()
           .accessTargetWhere(member("WriteErrors", "tell|nameUnreported"))
           .orShould()
-          .accessTargetWhere(member("Watch", "report"));
+          .accessTargetWhere(member("LossWatch", "report"));
 
   @ArchTest
   static final ArchRule openInodeLeavesTheRescueToFileRescue =
