@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * The others wait here, so that they can still fail if the upload does. {@link CloseOrder} says
  * which is which. Callers hold no lock.
  */
-final class CloseBarrier {
+public final class CloseBarrier {
   private final MetadataClient metadata;
   private final WriteBehind behind;
   private final FileParts.AttributeSink attributes;
@@ -122,7 +122,7 @@ final class CloseBarrier {
   /**
    * Returns when a mutation may be made. ETIMEDOUT, or the error with which a closed file failed.
    */
-  CloseOrder admit(Mutation mutation, CloseOrder.Renames renames) {
+  public CloseOrder admit(Mutation mutation, CloseOrder.Renames renames) {
     CloseOrder order = CloseOrder.of(mutation, this::sizeMax, renames);
     ledger.reportInheritedClose();
     pass(order.awaitsAll(), order.resized());
@@ -143,7 +143,7 @@ final class CloseBarrier {
    * As {@link #admit} for any mutation that is not written behind. Here it waits for as long as the
    * uploads progress; in the queue it would time out after one deadline.
    */
-  void admitSynchronous() {
+  public void admitSynchronous() {
     ledger.reportInheritedClose();
     pass(true, null);
   }

@@ -20,7 +20,7 @@ final class ClosingFlush {
     this.open = open;
   }
 
-  /** See {@link Files#flushAll}. */
+  /** See {@link FileSync#flushAll}. */
   Deadline run(Duration within) {
     CompletableFuture<Void> flushes =
         CompletableFuture.allOf(

@@ -2,7 +2,6 @@ package io.distfs.client.file;
 
 import io.distfs.client.behind.WriteBehind;
 import io.distfs.client.clock.Deadline;
-import io.distfs.client.content.CommittedContent;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.AttributeChange;
@@ -17,10 +16,10 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes of regular files: their data, size and attributes. Thread-safe. {@link Files}
- * documents each operation.
+ * Reads and writes of regular files: their data, size and attributes. Thread-safe; blocks its
+ * callers, each within the operation deadline.
  */
-final class FileIo {
+public final class FileIo {
   /** Flags of fallocate(2), linux/falloc.h. */
   private static final int KEEP_SIZE = 0x01;
 
@@ -33,9 +32,6 @@ final class FileIo {
   private static final long DATA_END_MAX = Long.MAX_VALUE - Extent.BLOCK_BYTES_MAX;
 
   private static final int WRITE_BYTES_MAX = 1 << 20;
-
-  /** Share of the heap for where the bytes of open files lie; beyond it that is asked for again. */
-  private static final long MAP_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
 
   private final FileParts parts;
   private final OpenInodes open;
@@ -59,11 +55,13 @@ final class FileIo {
     this.behind = components.parts().behind();
   }
 
-  boolean isMapped(InodeId inode) {
+  /** Whether the whole map of an open or recently closed file is cached. */
+  public boolean isMapped(InodeId inode) {
     return open.isMapped(inode);
   }
 
-  int read(OpenDescriptor descriptor, long offset, ByteBuffer destination) {
+  /** pread(2); 0 at the end of the file. */
+  public int read(OpenDescriptor descriptor, long offset, ByteBuffer destination) {
     if (offset < 0) {
       throw new FsException(Errno.EINVAL, "offset " + offset);
     }
@@ -81,12 +79,19 @@ final class FileIo {
     return reader.read(file, offset, destination, descriptor.window());
   }
 
-  int write(
+  /**
+   * pwrite(2): takes all remaining bytes; a negative offset means the end of the file.
+   *
+   * @param taken called once local readers see the bytes, before any other client is waited for
+   * @param check runs after all waits, under the lock that admits the bytes, and may refuse them
+   */
+  public int write(
       OpenDescriptor descriptor, long offset, ByteBuffer source, Runnable taken, Runnable check) {
     return write(descriptor, new Data(offset, source, false), taken, check);
   }
 
-  int writePages(
+  /** As {@link #write}, for {@link io.distfs.client.vfs.Vfs#writePages}. */
+  public int writePages(
       OpenDescriptor descriptor, long offset, ByteBuffer source, Runnable taken, Runnable check) {
     return write(descriptor, new Data(offset, source, true), taken, check);
   }
@@ -125,7 +130,8 @@ final class FileIo {
     return length;
   }
 
-  void writeBack(OpenDescriptor descriptor, long offset, ByteBuffer source) {
+  /** As {@link io.distfs.client.vfs.Vfs#writeBack}. Earlier losses are left for fsync to report. */
+  public void writeBack(OpenDescriptor descriptor, long offset, ByteBuffer source) {
     requireWithinLimit(offset, source.remaining());
     OpenInode file = descriptor.file();
     Lock shared = changes.acquire(file.order().readLock());
@@ -153,7 +159,8 @@ final class FileIo {
     }
   }
 
-  long seek(OpenDescriptor descriptor, long offset, boolean forData) {
+  /** lseek(2) with SEEK_DATA, or with SEEK_HOLE. */
+  public long seek(OpenDescriptor descriptor, long offset, boolean forData) {
     if (offset < 0) {
       throw new FsException(Errno.ENXIO, "offset " + offset);
     }
@@ -162,7 +169,11 @@ final class FileIo {
     return reader.seek(descriptor.file(), offset, forData, deadline);
   }
 
-  long copyRange(
+  /**
+   * copy_file_range(2); how many bytes, which may be fewer than asked for. The check as for
+   * ftruncate(2).
+   */
+  public long copyRange(
       OpenDescriptor source,
       long sourceOffset,
       OpenDescriptor target,
@@ -176,7 +187,8 @@ final class FileIo {
     return copies.copy(range, target.file(), targetOffset, check);
   }
 
-  void revalidate(OpenDescriptor descriptor) {
+  /** Makes visible what other clients committed before this call. */
+  public void revalidate(OpenDescriptor descriptor) {
     OpenInode file = descriptor.file();
     if (behind.leases().areRequired()) {
       return; // as after any call
@@ -185,7 +197,8 @@ final class FileIo {
     parts.attributes().learned(file.askAttributes(0, Long.MAX_VALUE), asked);
   }
 
-  Attributes setAttributes(InodeId inode, AttributeChange change, Credentials credentials) {
+  /** chmod, chown, truncate, utimens of any inode, which a name led to. */
+  public Attributes setAttributes(InodeId inode, AttributeChange change, Credentials credentials) {
     changes.admitSynchronous(inode);
     Attributes known = parts.attributes().known(inode);
     if (change.size() == null
@@ -213,12 +226,19 @@ final class FileIo {
     return merged(after);
   }
 
-  Attributes setAttributes(
+  /**
+   * ftruncate(2).
+   *
+   * @param check throws if it must not be made any more, once all written before is committed
+   */
+  public Attributes setAttributes(
       OpenDescriptor through, AttributeChange change, Credentials credentials, Runnable check) {
     return merged(changes.setThroughDescriptor(through.file(), change, credentials, check));
   }
 
-  void allocate(OpenDescriptor descriptor, int mode, long offset, long length, Runnable check) {
+  /** fallocate(2); the check as for ftruncate(2). */
+  public void allocate(
+      OpenDescriptor descriptor, int mode, long offset, long length, Runnable check) {
     if (offset < 0 || length <= 0) {
       throw new FsException(Errno.EINVAL, "fallocate of " + length + " bytes at " + offset);
     }
@@ -233,25 +253,8 @@ final class FileIo {
     changes.allocate(descriptor.file(), mode, offset, length, check);
   }
 
-  Attributes merged(Attributes attributes) {
+  /** Attributes with what is written here and not committed counted in. */
+  public Attributes merged(Attributes attributes) {
     return open.merged(attributes);
-  }
-
-  @Nullable Attributes known(InodeId inode) {
-    OpenInode file = open.find(inode);
-    return file == null ? null : file.known();
-  }
-
-  /** Invalidates the maps of open files beyond {@link #MAP_BYTES_MAX}. Does not block. */
-  void limitMaps() {
-    long mapBytes = 0;
-    for (OpenInode file : open.all()) {
-      long bytes = file.content().ask(CommittedContent::heapBytes);
-      if (mapBytes + bytes > MAP_BYTES_MAX) {
-        file.content().told(CommittedContent::forgetAllMaps);
-      } else {
-        mapBytes += bytes;
-      }
-    }
   }
 }

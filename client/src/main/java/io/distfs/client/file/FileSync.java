@@ -7,19 +7,21 @@ import io.distfs.client.content.ChunkPool;
 import io.distfs.client.loss.LossWatch;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.metrics.Metrics;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Flush and sync of regular files: when buffered data is ordered and made durable. Thread-safe.
- * {@link Files} documents each operation.
+ * Flush and sync of regular files: when buffered data is ordered and made durable. Thread-safe; a
+ * flush blocks its caller beyond the operation deadline, for as long as its uploads make progress.
  */
-final class FileSync {
+public final class FileSync {
   private final FileParts parts;
   private final ChunkPool pool;
   private final OpenInodes open;
   private final OpenFiles opens;
+  private final SpaceWait space;
   private final RoomGate room;
   private final InlineRelocator relocator;
   private final BufferedFiles buffered;
@@ -31,6 +33,7 @@ final class FileSync {
     this.pool = components.pool();
     this.open = components.open();
     this.opens = components.opens();
+    this.space = components.space();
     this.room = components.room();
     this.relocator = components.relocator();
     this.buffered = components.buffered();
@@ -38,7 +41,8 @@ final class FileSync {
     this.behind = components.parts().behind();
   }
 
-  void flushWriteBack(InodeId inode, Duration limit) {
+  /** As {@link io.distfs.client.vfs.Vfs#flushWriteBack}. */
+  public void flushWriteBack(InodeId inode, Duration limit) {
     OpenInode file = open.find(inode);
     if (file != null) {
       file.flushSoon();
@@ -47,14 +51,19 @@ final class FileSync {
     }
   }
 
-  void syncAll() {
+  /** syncfs(2): everything written before is durable; throws the first failure there is. */
+  public void syncAll() {
     LossWatch watch = parts.ledger().watchMount();
     FsException lost = buffered.empty(null);
     behind.commit();
     parts.ledger().reportToSyncfs(watch, lost);
   }
 
-  void sync(OpenDescriptor descriptor) {
+  /**
+   * fsync(2): returns when all earlier writes are durable, and under leases all other changes of
+   * this client. Throws each failure once.
+   */
+  public void sync(OpenDescriptor descriptor) {
     if (coversAllFiles()) {
       var _ = buffered.empty(descriptor.file()); // who has another file open hears of its loss
       behind.commit();
@@ -67,7 +76,8 @@ final class FileSync {
     relocator.afterSync(file.content(), () -> open.find(file.inode()) == file);
   }
 
-  void syncNames() {
+  /** fsync(2) of a directory: returns when all changes that were written behind are durable. */
+  public void syncNames() {
     if (coversAllFiles()) {
       emptyBuffers();
       behind.commit();
@@ -79,20 +89,27 @@ final class FileSync {
     return behind.leases().areRequired();
   }
 
-  void syncClosed() {
+  /** As {@link #syncNames}, without cutting up what is still being written. */
+  public void syncClosed() {
     closed.await();
     behind.commit();
   }
 
-  boolean isClean() {
+  /** Whether no change is buffered or queued. In this order, because data moves in it. */
+  public boolean isClean() {
     return open.all().stream().noneMatch(OpenInode::isBuffered) && behind.queuedBytes() == 0;
   }
 
-  boolean hasWritten() {
+  /** Whether any write of this client may be buffered or lost. */
+  public boolean hasWritten() {
     return pool.usedBytes() > 0 || parts.ledger().hasLosses();
   }
 
-  void requireWhole(InodeId inode) {
+  /**
+   * Orders an inode's buffered data before the next change. Throws if that fails, or if data was
+   * lost and no fsync(2) has reported it.
+   */
+  public void requireWhole(InodeId inode) {
     OpenInode file = open.find(inode);
     FsException lost = file == null ? parts.ledger().unreportedError(inode) : null;
     if (file == null && lost == null) {
@@ -107,7 +124,11 @@ final class FileSync {
     }
   }
 
-  void flush(OpenDescriptor descriptor) {
+  /**
+   * close(2): what failed is told, and to the next fsync(2) as well. With write-behind it waits
+   * only where that is the last chance to tell of a full disk, or to keep a small file in order.
+   */
+  public void flush(OpenDescriptor descriptor) {
     OpenInode file = descriptor.file();
     // Pages written back without a write lease stay invisible to others until they are committed.
     boolean isVisible = behind.leases().has(file.inode()) || !file.isBuffered();
@@ -126,12 +147,14 @@ final class FileSync {
     descriptor.errors().reportToClose();
   }
 
-  boolean isBuffered(InodeId inode) {
+  /** Whether an inode has buffered data that is not yet ordered among the changes. */
+  public boolean isBuffered(InodeId inode) {
     OpenInode file = open.find(inode);
     return file != null && file.isBuffered();
   }
 
-  void emptyBuffers(List<InodeId> inodes) {
+  /** Returns when all earlier writes to these inodes are ordered or have failed. ETIMEDOUT. */
+  public void emptyBuffers(List<InodeId> inodes) {
     List<OpenInode> files = new ArrayList<>();
     for (InodeId inode : inodes) {
       OpenInode file = open.find(inode);
@@ -143,16 +166,45 @@ final class FileSync {
     files.forEach(OpenInode::emptyBuffer);
   }
 
-  void emptyBuffers() {
+  /** As {@link #emptyBuffers(List)} of all files. */
+  public void emptyBuffers() {
     var _ = buffered.empty(null); // losses are told to those whom they concern
   }
 
-  boolean isReserving(InodeId inode) {
+  /** Whether a reservation of space is pending for an inode; its commit changes the times. */
+  public boolean isReserving(InodeId inode) {
     OpenInode file = open.find(inode);
     return file != null && file.content().reservations().isPending();
   }
 
-  Deadline flushAll(Duration within) {
+  /**
+   * Flushes all files; what fails is named.
+   *
+   * @param within how long to wait without anything being saved
+   * @return by when the rest is to end: as long from now, or now where nothing was saved any more
+   */
+  public Deadline flushAll(Duration within) {
     return new ClosingFlush(parts, open).run(within);
+  }
+
+  /** Returns when no buffered data is overdue. ETIMEDOUT. */
+  public void awaitOverdue() {
+    buffered.awaitOverdue();
+  }
+
+  /** Written bytes that are still in the write buffers. */
+  public long dirtyBytes() {
+    return buffered.dirtyBytes();
+  }
+
+  /** Whether an upload is waiting for the servers to free space. */
+  public boolean waitsForSpace() {
+    return space.isWaiting();
+  }
+
+  /** Registers the gauges of the write buffers and the block cache. */
+  public void exportPools(Metrics metrics) {
+    metrics.bufferPool("write", pool::usedBytes, parts.settings()::writeBufferBytes);
+    parts.cached().exportPools(metrics);
   }
 }

@@ -14,6 +14,7 @@ import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.runtime.Scheduler;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -272,5 +273,20 @@ public final class OpenFiles {
       throw new FsException(Errno.ESTALE, "inode " + file.inode() + " is unlinked");
     }
     return new OpenDescriptor(file, parts);
+  }
+
+  /** Whether an inode is open here, and so must be kept after its last unlink. */
+  public boolean holds(InodeId inode) {
+    return inodes.holds(inode);
+  }
+
+  /** All files that are open here, or about to be. */
+  public List<InodeId> inUse() {
+    return inodes.all().stream().map(OpenInode::inode).toList();
+  }
+
+  /** Whether a file is among those {@link #inUse}. */
+  public boolean isInUse(InodeId inode) {
+    return inodes.find(inode) != null;
   }
 }

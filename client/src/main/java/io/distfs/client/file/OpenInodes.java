@@ -2,7 +2,6 @@ package io.distfs.client.file;
 
 import io.distfs.client.loss.LossLedger;
 import io.distfs.client.loss.WriteErrors;
-import io.distfs.client.meta.HeldInodes;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.id.InodeId;
@@ -19,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * stay: an inode without a name may be opened again only while somebody here has held it all the
  * time since it was known to have one.
  */
-final class OpenInodes implements HeldInodes {
+final class OpenInodes {
   private final ConcurrentHashMap<InodeId, Held> held = new ConcurrentHashMap<>();
   private final BiFunction<InodeId, WriteErrors, OpenInode> make;
   private final LossLedger ledger;
@@ -36,8 +35,7 @@ final class OpenInodes implements HeldInodes {
     this.ledger = ledger;
   }
 
-  @Override
-  public boolean holds(InodeId inode) {
+  boolean holds(InodeId inode) {
     looks.incrementAndGet();
     return held.containsKey(inode);
   }

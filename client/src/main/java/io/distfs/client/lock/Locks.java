@@ -1,7 +1,7 @@
 package io.distfs.client.lock;
 
 import io.distfs.client.call.Waiting;
-import io.distfs.client.file.Files;
+import io.distfs.client.file.FileServices;
 import io.distfs.client.file.OpenDescriptor;
 import io.distfs.client.journal.InheritedState;
 import io.distfs.client.journal.StateRecord;
@@ -59,7 +59,7 @@ public final class Locks {
   private final MetadataClient metadata;
   private final Delegations delegations;
   private final LockCorrections corrections;
-  private final Files files;
+  private final FileServices files;
   private final Executor background;
   private final AtomicLong lastHandle = new AtomicLong();
   private final AtomicLong lastWait = new AtomicLong();
@@ -73,7 +73,8 @@ public final class Locks {
   private volatile Consumer<Handle> onGranted = _ -> {};
 
   /** Locks of these files; the caller ticks the delegations. */
-  public Locks(MetadataClient metadata, Files files, Executor background, Delegations delegations) {
+  public Locks(
+      MetadataClient metadata, FileServices files, Executor background, Delegations delegations) {
     this.delegations = delegations;
     this.corrections = new LockCorrections(metadata, delegations, background);
     this.metadata = metadata;
@@ -178,7 +179,7 @@ public final class Locks {
   public void lock(Handle handle, FileLock lock, boolean wait) {
     requireNotLost(handle);
     closing.settled(handle);
-    files.emptyBuffers(List.of(handle.inode()));
+    files.sync().emptyBuffers(List.of(handle.inode()));
     if (lock.mode() == FileLock.Mode.UNLOCK) {
       unlock(handle.inode(), lock);
       return;
@@ -193,7 +194,7 @@ public final class Locks {
     } finally {
       file.end(lock);
     }
-    files.revalidate(handle.descriptor());
+    files.io().revalidate(handle.descriptor());
     onGranted.accept(handle);
   }
 
@@ -418,7 +419,7 @@ public final class Locks {
     } finally {
       closing.settled(handle);
     }
-    if (!lost.isEmpty() && !files.held().holds(inode)) {
+    if (!lost.isEmpty() && !files.opens().holds(inode)) {
       lost.remove(inode);
       metadata.journal().remove(StateRecord.LostLocks.key(inode));
     }

@@ -1,6 +1,6 @@
 package io.distfs.client.lock;
 
-import io.distfs.client.file.Files;
+import io.distfs.client.file.FileServices;
 import io.distfs.client.lock.LockedFile.Owner;
 import io.distfs.client.lock.Locks.Handle;
 import io.distfs.client.meta.MetadataClient;
@@ -47,11 +47,11 @@ public final class SqliteLocks {
   private static final long MARKER_FIRST = 1L << 62;
 
   private final Locks locks;
-  private final Files files;
+  private final FileServices files;
   private final MetadataClient metadata;
 
   /** In front of these locks. */
-  public SqliteLocks(Locks locks, Files files, MetadataClient metadata) {
+  public SqliteLocks(Locks locks, FileServices files, MetadataClient metadata) {
     this.locks = locks;
     this.files = files;
     this.metadata = metadata;
@@ -79,7 +79,7 @@ public final class SqliteLocks {
           .get()
           .forEach(
               (inode, entry) -> {
-                if (files.held().holds(inode) && entry.name().toString().endsWith(LOG_SUFFIX)) {
+                if (files.opens().holds(inode) && entry.name().toString().endsWith(LOG_SUFFIX)) {
                   locks.failOpens(inode);
                 }
               });
@@ -104,7 +104,7 @@ public final class SqliteLocks {
   private boolean hasWalHeader(Handle handle) {
     ByteBuffer header = ByteBuffer.allocate(READ_VERSION_OFFSET + 1);
     handle.descriptor().completeOpen();
-    int _ = files.read(handle.descriptor(), 0, header);
+    int _ = files.io().read(handle.descriptor(), 0, header);
     return header.slice(0, MAGIC.capacity()).equals(MAGIC)
         && header.get(READ_VERSION_OFFSET) == READ_VERSION_WAL;
   }

@@ -3,7 +3,8 @@ package io.distfs.client.namespace;
 import static io.distfs.rules.inode.CacheView.CAPABILITY;
 
 import io.distfs.client.behind.WriteBehind;
-import io.distfs.client.file.Files;
+import io.distfs.client.file.FileIo;
+import io.distfs.client.file.FileServices;
 import io.distfs.client.file.OpenDescriptor;
 import io.distfs.client.meta.MetadataClient;
 import io.distfs.rules.inode.Effect;
@@ -21,7 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Changes attributes, flags and xattrs through the {@link Mutator}. Truncations, and other changes
- * that must be ordered with buffered writes, go through {@link Files}. Thread-safe.
+ * that must be ordered with buffered writes, go through {@link FileIo}. Thread-safe.
  */
 public final class AttributeChanges {
   private static final Logger LOG = LoggerFactory.getLogger(AttributeChanges.class);
@@ -33,7 +34,7 @@ public final class AttributeChanges {
   private final Mutator mutator;
   private final Resolver resolver;
   private final XattrValues xattrs;
-  private final Files files;
+  private final FileServices files;
   private final WriteBehind behind;
   private final Claimer claimer;
 
@@ -41,7 +42,7 @@ public final class AttributeChanges {
       Mutator mutator,
       Resolver resolver,
       XattrValues xattrs,
-      Files files,
+      FileServices files,
       WriteBehind behind,
       Claimer claimer) {
     this.mutator = mutator;
@@ -60,7 +61,9 @@ public final class AttributeChanges {
   /** setxattr, removexattr. */
   public void xattr(InodeId inode, Mutation mutation) {
     if (mutator.tryWriteBehind(mutation, () -> {}) == null) {
-      files.emptyBuffers(List.of(inode)); // bytes that came later would take a capability away
+      files
+          .sync()
+          .emptyBuffers(List.of(inode)); // bytes that came later would take a capability away
       Effect _ = mutator.send(mutation);
     }
   }
@@ -72,20 +75,20 @@ public final class AttributeChanges {
             new Mutation.SetAttributes(inode, change, credentials),
             () -> claimer.beforeUpdate(inode));
     if (predicted != null) {
-      return files.merged(predicted.subject());
+      return files.io().merged(predicted.subject());
     }
     try {
-      return files.setAttributes(inode, change, credentials);
+      return files.io().setAttributes(inode, change, credentials);
     } finally {
       invalidateXattrs(inode, change);
     }
   }
 
-  /** As {@link Files#setAttributes(OpenDescriptor, AttributeChange, Credentials, Runnable)}. */
+  /** As {@link FileIo#setAttributes(OpenDescriptor, AttributeChange, Credentials, Runnable)}. */
   public Attributes setAttributes(
       OpenDescriptor through, AttributeChange change, Credentials credentials, Runnable check) {
     try {
-      return files.setAttributes(through, change, credentials, check);
+      return files.io().setAttributes(through, change, credentials, check);
     } finally {
       invalidateXattrs(through.inode(), change);
     }
@@ -106,7 +109,7 @@ public final class AttributeChanges {
     Effect _ =
         mutator.change(
             new Mutation.SetFlags(inode, flags, credentials),
-            () -> files.emptyBuffers(List.of(inode)));
+            () -> files.sync().emptyBuffers(List.of(inode)));
   }
 
   /**

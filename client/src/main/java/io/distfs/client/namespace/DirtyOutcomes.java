@@ -3,7 +3,7 @@ package io.distfs.client.namespace;
 import io.distfs.client.access.AccessTimes;
 import io.distfs.client.behind.Foreseen;
 import io.distfs.client.behind.WriteBehind;
-import io.distfs.client.file.Files;
+import io.distfs.client.file.FileServices;
 import io.distfs.client.meta.MetadataClient;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -34,7 +34,7 @@ public final class DirtyOutcomes {
   private final ReentrantLock lock = Scheduler.current().newLock();
   private final MetadataClient metadata;
   private final MetadataCache cache;
-  private final Files files;
+  private final FileServices files;
   private final InvalidationQueue invalidations;
   private final Executor background;
   private final Queue<Foreseen> lost = new ConcurrentLinkedQueue<>();
@@ -42,7 +42,7 @@ public final class DirtyOutcomes {
   public DirtyOutcomes(
       MetadataClient metadata,
       MetadataCache cache,
-      Files files,
+      FileServices files,
       InvalidationQueue invalidations,
       Executor background) {
     this.metadata = metadata;
@@ -55,7 +55,7 @@ public final class DirtyOutcomes {
   /** See {@link WriteBehind.Owner#ended}. */
   public void ended(Foreseen change, Outcome outcome) {
     boolean failed = outcome.errno() != Errno.OK;
-    if (files.endRelocation(change, failed) && failed) {
+    if (files.events().endRelocation(change, failed) && failed) {
       cache.invalidateLost(change);
       unmark(change);
       return;
@@ -94,7 +94,7 @@ public final class DirtyOutcomes {
       case Result.Renamed renamed -> metadata.unlinkedAhead(inode, renamed.orphanSequence(), bytes);
       default -> metadata.unlinked(inode); // a second answer does not tell its number
     }
-    files.removed();
+    files.events().removed();
   }
 
   /** Not where space was reserved or this clock is far off; a second answer tells nothing. */
@@ -132,7 +132,9 @@ public final class DirtyOutcomes {
 
   private void lose(Foreseen change) {
     cache.invalidateLost(change);
-    files.lost(change.after(), new FsException(Errno.EIO, "a change did not reach the servers"));
+    files
+        .events()
+        .lost(change.after(), new FsException(Errno.EIO, "a change did not reach the servers"));
     lost.add(change);
   }
 

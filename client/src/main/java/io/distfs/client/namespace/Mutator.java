@@ -4,7 +4,7 @@ import io.distfs.client.behind.Foreseen;
 import io.distfs.client.behind.WriteBehind;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.file.CloseOrder;
-import io.distfs.client.file.Files;
+import io.distfs.client.file.FileServices;
 import io.distfs.client.lease.Name;
 import io.distfs.client.lease.WriteLeases;
 import io.distfs.client.loss.LossLedger;
@@ -46,7 +46,7 @@ final class Mutator {
 
   private final MetadataClient metadata;
   private final MetadataCache cache;
-  private final Files files;
+  private final FileServices files;
   private final WriteBehind behind;
   private final ClientClock clock;
   private final Prediction prediction;
@@ -55,7 +55,7 @@ final class Mutator {
   Mutator(
       MetadataClient metadata,
       MetadataCache cache,
-      Files files,
+      FileServices files,
       WriteBehind behind,
       ClientClock clock) {
     this.metadata = metadata;
@@ -64,7 +64,7 @@ final class Mutator {
     this.behind = behind;
     this.clock = clock;
     this.prediction = new Prediction(cache, new LeaseView(behind.leases()));
-    this.allowance = new QuotaAllowance(cache, behind.leases(), files::merged);
+    this.allowance = new QuotaAllowance(cache, behind.leases(), files.io()::merged);
   }
 
   /** Makes a change that creates no inode. */
@@ -129,7 +129,7 @@ final class Mutator {
   }
 
   private CloseOrder admit(Mutation mutation) {
-    return files.admit(mutation, this::fileMovedToFreeName);
+    return files.closeBarrier().admit(mutation, this::fileMovedToFreeName);
   }
 
   private @Nullable InodeId fileMovedToFreeName(Mutation.Rename rename) {
@@ -165,10 +165,10 @@ final class Mutator {
     Foreseen change = new Foreseen(predicted.mutation(), effect.attributes(), now);
     if (change.mutation() instanceof Mutation.SetAttributes set) {
       // A pending fallocate would move the times afterwards, and buffered writes must not.
-      if (files.isReserving(set.inode()) || !behind.add(change)) {
+      if (files.sync().isReserving(set.inode()) || !behind.add(change)) {
         return null;
       }
-      files.changedAhead(change.subject(), set.change());
+      files.events().changedAhead(change.subject(), set.change());
     } else if (!behind.add(change)) {
       return null;
     }
@@ -198,7 +198,7 @@ final class Mutator {
   }
 
   private Effect commit(Mutation mutation, Supplier<Result> request) {
-    files.admitSynchronous();
+    files.closeBarrier().admitSynchronous();
     Footprint footprint = Footprint.of(mutation);
     return behind.waited(
         affectedInodes(footprint),
@@ -244,7 +244,7 @@ final class Mutator {
         if (source == MetadataCache.Source.RESPONSE) { // else DirtyOutcomes, once it is committed
           metadata.unlinked(inode.inode());
         }
-        files.removed();
+        files.events().removed();
       }
     }
     return effect;

@@ -2,7 +2,8 @@ package io.distfs.client.namespace;
 
 import io.distfs.client.behind.WriteBehind;
 import io.distfs.client.clock.ClientClock;
-import io.distfs.client.file.Files;
+import io.distfs.client.file.FileEvents;
+import io.distfs.client.file.FileServices;
 import io.distfs.client.meta.MetadataClient;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.id.InodeId;
@@ -14,11 +15,11 @@ public record NamespaceParts(
   public static NamespaceParts assemble(
       MetadataClient metadata,
       Resolver resolver,
-      Files files,
+      FileServices files,
       WriteBehind behind,
       ClientClock clock) {
     MetadataCache cache = resolver.cache();
-    cache.subscribe(new OpenFileSubscriber(files));
+    cache.subscribe(new OpenFileSubscriber(files.events()));
     XattrValues xattrs = new XattrValues(metadata, cache, clock);
     Mutator mutator = new Mutator(metadata, cache, files, behind, clock);
     Claimer claimer = new Claimer(metadata, behind, resolver, clock);
@@ -29,16 +30,16 @@ public record NamespaceParts(
         new AttributeChanges(mutator, resolver, xattrs, files, behind, claimer));
   }
 
-  private record OpenFileSubscriber(Files files) implements MetadataCache.Subscriber {
+  private record OpenFileSubscriber(FileEvents events) implements MetadataCache.Subscriber {
     @Override
     public void updating(Attributes attributes) {
-      files.learned(attributes);
+      events.learned(attributes);
     }
 
     @Override
     public void invalidated(InodeId inode, boolean contentToo) {
       if (contentToo) {
-        files.forgetMap(inode);
+        events.forgetMap(inode);
       }
     }
   }

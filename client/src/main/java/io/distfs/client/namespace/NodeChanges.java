@@ -2,7 +2,7 @@ package io.distfs.client.namespace;
 
 import io.distfs.client.behind.WriteBehind;
 import io.distfs.client.cache.NameCache;
-import io.distfs.client.file.Files;
+import io.distfs.client.file.FileServices;
 import io.distfs.client.file.OpenDescriptor;
 import io.distfs.client.file.OpenFiles;
 import io.distfs.rules.inode.Effect;
@@ -34,7 +34,7 @@ public final class NodeChanges {
   private final Mutator mutator;
   private final Resolver resolver;
   private final XattrValues xattrs;
-  private final Files files;
+  private final FileServices files;
   private final WriteBehind behind;
   private final Claimer claimer;
 
@@ -42,7 +42,7 @@ public final class NodeChanges {
       Mutator mutator,
       Resolver resolver,
       XattrValues xattrs,
-      Files files,
+      FileServices files,
       WriteBehind behind,
       Claimer claimer) {
     this.mutator = mutator;
@@ -183,15 +183,15 @@ public final class NodeChanges {
    * name.
    */
   private void flushBefore(Mutation.Rename rename) {
-    if (!files.hasWritten()) {
+    if (!files.sync().hasWritten()) {
       return;
     }
     if (behind.isUsed()) {
       Attributes moved = resolver.lookup(rename.parent(), rename.name());
       if (moved.type() == FileType.DIRECTORY || (rename.flags() & Mutation.Rename.EXCHANGE) != 0) {
-        files.emptyBuffers(); // which files lie below is not known
+        files.sync().emptyBuffers(); // which files lie below is not known
       } else {
-        files.emptyBuffers(List.of(moved.inode()));
+        files.sync().emptyBuffers(List.of(moved.inode()));
       }
     }
     if ((rename.flags() & KEEPS_BOTH) != 0
@@ -200,7 +200,7 @@ public final class NodeChanges {
       return;
     }
     try {
-      files.requireWhole(resolver.lookup(rename.parent(), rename.name()).inode());
+      files.sync().requireWhole(resolver.lookup(rename.parent(), rename.name()).inode());
     } catch (FsException e) {
       // Of a missing file the servers are the judge.
       if (e.errno() != Errno.ENOENT && replacesAnother(rename)) {
@@ -252,7 +252,7 @@ public final class NodeChanges {
             && takesRuns();
     Attributes target =
         matters ? resolver.cache().lastKnown(rename.newParent(), rename.newName()) : null;
-    return target == null || !files.held().holds(target.inode())
+    return target == null || !files.opens().holds(target.inode())
         ? rename
         : new Mutation.Rename(
             rename.parent(),
@@ -306,7 +306,7 @@ public final class NodeChanges {
 
   private void flushBeforeLink(InodeId inode) {
     if (behind.isUsed()) {
-      files.emptyBuffers(List.of(inode)); // as before a rename
+      files.sync().emptyBuffers(List.of(inode)); // as before a rename
     }
   }
 

@@ -15,7 +15,8 @@ import io.distfs.client.clock.ClientClock;
 import io.distfs.client.clock.LeaderClock;
 import io.distfs.client.file.CachedBlocks;
 import io.distfs.client.file.FileParts;
-import io.distfs.client.file.Files;
+import io.distfs.client.file.FileServices;
+import io.distfs.client.file.FileSync;
 import io.distfs.client.journal.StateJournal;
 import io.distfs.client.lease.HeldLeases;
 import io.distfs.client.lease.LeaseKeeper;
@@ -66,7 +67,7 @@ final class ClientAssembly {
    */
   record Assembled(
       DistfsVfs vfs,
-      Files files,
+      FileServices files,
       Locks locks,
       @Nullable LeaseKeeper leases,
       FrontEnd frontEnd,
@@ -122,8 +123,8 @@ final class ClientAssembly {
             blocks, new BlockCache(settings.blockCacheBytes()), background, metadata::patience);
     MetadataCache cache = new MetadataCache(clock, leases);
     Prefetcher prefetcher = new Prefetcher(metadata, cache, clock, leases, background);
-    Files files =
-        new Files(
+    FileServices files =
+        FileServices.assemble(
             new FileParts(
                 metadata,
                 blocks,
@@ -141,7 +142,7 @@ final class ClientAssembly {
                     deadline)),
             new Rescue(settings.rescueDirectories(), settings.name(), background, behind.ledger()),
             prefetcher);
-    prefetcher.skip(files::isMapped);
+    prefetcher.skip(files.io()::isMapped);
     AccessTimes access =
         new AccessTimes(
             settings.accessTimes(),
@@ -164,8 +165,8 @@ final class ClientAssembly {
     cache.subscribe(late.frontEnd);
     InvalidationQueue invalidations = new InvalidationQueue(cache);
     DirtyOutcomes outcomes = new DirtyOutcomes(metadata, cache, files, invalidations, background);
-    late.frontEnd.openFiles = files::inUse;
-    late.frontEnd.isOpen = files::isInUse;
+    late.frontEnd.openFiles = files.opens()::inUse;
+    late.frontEnd.isOpen = files.opens()::isInUse;
     OpenFolders folders = new OpenFolders(behind.ledger());
     late.wired =
         new Wired(
@@ -185,7 +186,7 @@ final class ClientAssembly {
                     leased,
                     leases,
                     writes,
-                    new ChangedAhead(behind, files),
+                    new ChangedAhead(behind, files.sync()),
                     clock,
                     background,
                     late.frontEnd));
@@ -202,7 +203,7 @@ final class ClientAssembly {
         };
     Runnable onClosed =
         () -> {
-          files.sessionLost();
+          files.events().sessionLost();
           outcomes.report();
           files.rescue().awaitSaved();
           disconnect.run();
@@ -210,8 +211,8 @@ final class ClientAssembly {
     Runnable start =
         () -> {
           metadata.onTick(_ -> blocks.tick());
-          metadata.onTick(_ -> files.tick());
-          metadata.onTick(_ -> files.redeliver(invalidations::add));
+          metadata.onTick(_ -> files.events().tick());
+          metadata.onTick(_ -> files.events().redeliver(invalidations::add));
           metadata.onTick(_ -> behind.tick());
           metadata.onTick(
               _ -> {
@@ -246,7 +247,7 @@ final class ClientAssembly {
   /** The parts that the session and the write-behind queue call back. */
   private record Wired(
       MetadataCache cache,
-      Files files,
+      FileServices files,
       OpenFolders folders,
       Locks locks,
       SqliteLocks sqlite,
@@ -274,7 +275,7 @@ final class ClientAssembly {
 
     @Override
     public void sessionLost(MetaSession session) {
-      wired().files.sessionLost();
+      wired().files.events().sessionLost();
       wired().locks.sessionLost(session);
       wired().sqlite.failOpenLogs(wired().cache::entriesByInode);
       wired().outcomes.report();
@@ -284,7 +285,7 @@ final class ClientAssembly {
     @Override
     public boolean holds(InodeId inode) {
       wired().cache.invalidate(inode);
-      return wired().folders.holds(inode) || wired().files.held().holds(inode);
+      return wired().folders.holds(inode) || wired().files.opens().holds(inode);
     }
 
     @Override
@@ -299,7 +300,7 @@ final class ClientAssembly {
 
     @Override
     public void awaitBuffers() {
-      wired().files.awaitOverdue();
+      wired().files.sync().awaitOverdue();
     }
 
     @Override
@@ -309,15 +310,15 @@ final class ClientAssembly {
   }
 
   /** What lies in write buffers, and behind it what is on its way without being waited for. */
-  private record ChangedAhead(WriteBehind behind, Files files) implements LeaseKeeper.Ahead {
+  private record ChangedAhead(WriteBehind behind, FileSync sync) implements LeaseKeeper.Ahead {
     @Override
     public boolean isBuffered(InodeId inode) {
-      return files.isBuffered(inode);
+      return sync.isBuffered(inode);
     }
 
     @Override
     public void emptyBuffers(List<InodeId> inodes) {
-      files.emptyBuffers(inodes);
+      sync.emptyBuffers(inodes);
     }
 
     @Override
@@ -327,7 +328,7 @@ final class ClientAssembly {
 
     @Override
     public void commitAll() {
-      files.emptyBuffers();
+      sync.emptyBuffers();
       behind.commit();
     }
   }

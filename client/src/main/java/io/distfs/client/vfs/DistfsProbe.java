@@ -1,6 +1,6 @@
 package io.distfs.client.vfs;
 
-import io.distfs.client.file.Files;
+import io.distfs.client.file.FileServices;
 import io.distfs.client.meta.MetaSession;
 import io.distfs.client.meta.MetadataClient;
 import io.distfs.client.trace.ClientProbe;
@@ -21,7 +21,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link ClientProbe} of a client that talks to real servers. */
-record DistfsProbe(PeerRpc rpc, MetadataClient metadata, Files files, LongSupplier openFiles)
+record DistfsProbe(PeerRpc rpc, MetadataClient metadata, FileServices files, LongSupplier openFiles)
     implements ClientProbe {
   @Override
   public void exportTo(Metrics metrics) {
@@ -30,13 +30,13 @@ record DistfsProbe(PeerRpc rpc, MetadataClient metadata, Files files, LongSuppli
     metrics.gauge(
         "mount_dirty_bytes",
         "Written bytes in the write buffer.",
-        () -> (double) files.dirtyBytes());
+        () -> (double) files.sync().dirtyBytes());
     metrics.totals(
         "mount_lost_changes_total",
         "Acknowledged changes that could not be delivered.",
         List.of(),
-        out -> out.add((double) files.lossCount()));
-    files.exportPools(metrics);
+        out -> out.add((double) files.ledger().unsavedCount()));
+    files.sync().exportPools(metrics);
   }
 
   @Override
@@ -66,12 +66,12 @@ record DistfsProbe(PeerRpc rpc, MetadataClient metadata, Files files, LongSuppli
 
   @Override
   public boolean isClean() {
-    return files.isClean();
+    return files.sync().isClean();
   }
 
   @Override
   public boolean waitsForSpace() {
-    return files.waitsForSpace();
+    return files.sync().waitsForSpace();
   }
 
   @Override
@@ -87,8 +87,8 @@ record DistfsProbe(PeerRpc rpc, MetadataClient metadata, Files files, LongSuppli
             ProductVersion.number(),
             totals,
             openFiles.getAsLong(),
-            files.dirtyBytes(),
-            files.lossCount());
+            files.sync().dirtyBytes(),
+            files.ledger().unsavedCount());
     return rpc.question(leader, MonitoringRpcs.MOUNT_REPORT, report, MountReport.PERIOD);
   }
 }

@@ -7,7 +7,7 @@ import io.distfs.client.call.CompoundCall;
 import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.clock.Deadline;
-import io.distfs.client.file.Files;
+import io.distfs.client.file.FileServices;
 import io.distfs.client.journal.InheritedState;
 import io.distfs.client.journal.StateRecord;
 import io.distfs.client.lease.HeldLeases;
@@ -60,7 +60,7 @@ final class DistfsVfs implements Vfs {
   private static final Duration CLEAN_CLOSE_LIMIT = Duration.ofSeconds(5);
 
   private final MetadataClient metadata;
-  private final Files files;
+  private final FileServices files;
   private final Locks locks;
   private final SqliteLocks sqlite;
   private final Resolver resolver;
@@ -87,7 +87,7 @@ final class DistfsVfs implements Vfs {
 
   DistfsVfs(
       MetadataClient metadata,
-      Files files,
+      FileServices files,
       Locks locks,
       Caches caches,
       ClosingParts closing,
@@ -108,11 +108,11 @@ final class DistfsVfs implements Vfs {
     this.xattrs = caches.namespace().xattrs();
     this.changes = caches.namespace().nodes();
     this.inodeChanges = caches.namespace().attributes();
-    this.refusedOpens = new RefusedOpens(resolver, files, clock);
+    this.refusedOpens = new RefusedOpens(resolver, files.opens(), clock);
     this.opener =
         new FileOpener(
             metadata,
-            files,
+            files.opens(),
             locks,
             changes,
             refusedOpens,
@@ -340,14 +340,14 @@ final class DistfsVfs implements Vfs {
 
   @Override
   public ByteString getServiceAttribute(InodeId inode, ByteString name, Credentials user) {
-    files.syncNames(); // the servers judge, and must know of earlier changes
+    files.sync().syncNames(); // the servers judge, and must know of earlier changes
     return services.get(inode, ServiceAttribute.parse(name), metadata.mapped(user));
   }
 
   @Override
   public void setServiceAttribute(
       InodeId inode, ByteString name, ByteString value, Credentials user) {
-    files.syncNames();
+    files.sync().syncNames();
     services.set(inode, ServiceAttribute.parse(name), value, metadata.mapped(user));
   }
 
@@ -466,7 +466,7 @@ final class DistfsVfs implements Vfs {
 
   @Override
   public void flushWriteBack(InodeId inode, Duration limit) {
-    files.flushWriteBack(inode, limit);
+    files.sync().flushWriteBack(inode, limit);
   }
 
   @Override
@@ -566,7 +566,7 @@ final class DistfsVfs implements Vfs {
 
   @Override
   public void syncAll() {
-    files.syncAll();
+    files.sync().syncAll();
     // An unmount begins with syncfs, and atime alone must not hold it up in an outage.
     access.flush(Deadline.in(clock, CLEAN_CLOSE_LIMIT));
   }
@@ -581,7 +581,7 @@ final class DistfsVfs implements Vfs {
   }
 
   private long pendingRemovals() {
-    files.syncNames();
+    files.sync().syncNames();
     return services.pendingRemovals();
   }
 
@@ -617,7 +617,7 @@ final class DistfsVfs implements Vfs {
 
   @Override
   public void syncDirectory(InodeId inode) {
-    files.syncNames();
+    files.sync().syncNames();
     listings.reportLosses(inode);
   }
 
@@ -655,7 +655,7 @@ final class DistfsVfs implements Vfs {
 
   @Override
   public FilesystemStatistics statistics() {
-    files.syncClosed();
+    files.sync().syncClosed();
     return statistics.get(root());
   }
 
@@ -666,8 +666,8 @@ final class DistfsVfs implements Vfs {
 
   @Override
   public void close(Duration within) {
-    Deadline end = files.flushAll(within);
-    if (files.isClean()) {
+    Deadline end = files.sync().flushAll(within);
+    if (files.sync().isClean()) {
       end = Deadline.in(clock, end.leftAtMost(CLEAN_CLOSE_LIMIT));
     }
     access.flush(end);
@@ -679,7 +679,7 @@ final class DistfsVfs implements Vfs {
 
   @Override
   public List<String> unsavedFiles() {
-    return files.unsaved();
+    return files.ledger().unsaved();
   }
 
   @Override
@@ -689,6 +689,6 @@ final class DistfsVfs implements Vfs {
 
   /** What this client knows beyond what servers tell: unflushed data, and who has read. */
   private Attributes merged(Attributes told) {
-    return files.opens().withVisibleLinks(access.merged(files.merged(told)));
+    return files.opens().withVisibleLinks(access.merged(files.io().merged(told)));
   }
 }

@@ -2,7 +2,7 @@ package io.distfs.client.vfs;
 
 import io.distfs.client.access.AccessTimes;
 import io.distfs.client.call.Cancellation;
-import io.distfs.client.file.Files;
+import io.distfs.client.file.FileServices;
 import io.distfs.client.lock.Locks;
 import io.distfs.client.trace.CallTrace;
 import io.distfs.shared.error.Errno;
@@ -15,11 +15,11 @@ import java.nio.ByteBuffer;
  * Thread-safe; blocks its callers.
  */
 final class FileCalls {
-  private final Files files;
+  private final FileServices files;
   private final Locks locks;
   private final AccessTimes access;
 
-  FileCalls(Files files, Locks locks, AccessTimes access) {
+  FileCalls(FileServices files, Locks locks, AccessTimes access) {
     this.files = files;
     this.locks = locks;
     this.access = access;
@@ -28,7 +28,7 @@ final class FileCalls {
   int read(Vfs.OpenFile file, long offset, ByteBuffer destination) {
     OpenHandle handle = sound(file);
     boolean counts = destination.hasRemaining();
-    int count = files.read(handle.descriptor(), offset, destination);
+    int count = files.io().read(handle.descriptor(), offset, destination);
     CallTrace.transferred(count, 0);
     if (counts) {
       wasRead(handle);
@@ -73,8 +73,8 @@ final class FileCalls {
         };
     int written =
         arePages
-            ? files.writePages(handle.descriptor(), offset, source, taken, check)
-            : files.write(handle.descriptor(), offset, source, taken, check);
+            ? files.io().writePages(handle.descriptor(), offset, source, taken, check)
+            : files.io().write(handle.descriptor(), offset, source, taken, check);
     CallTrace.transferred(0, written);
     locks.requireNotLost(handle.locking()); // lost meanwhile: the writer is told
     return written;
@@ -87,7 +87,7 @@ final class FileCalls {
     }
     handle.requireChangeable();
     CallTrace.transferred(0, source.remaining());
-    files.writeBack(handle.descriptor(), offset, source);
+    files.io().writeBack(handle.descriptor(), offset, source);
   }
 
   void allocate(Vfs.OpenFile file, int mode, long offset, long length) {
@@ -96,14 +96,14 @@ final class FileCalls {
       handle.requireChangeable();
     }
     handle.descriptor().requireMutable();
-    files.allocate(handle.descriptor(), mode, offset, length, lockCheck(handle));
+    files.io().allocate(handle.descriptor(), mode, offset, length, lockCheck(handle));
   }
 
   long seek(Vfs.OpenFile file, long offset, int whence) {
     if (whence != Vfs.SEEK_DATA && whence != Vfs.SEEK_HOLE) {
       throw new FsException(Errno.EINVAL, "whence " + whence);
     }
-    return files.seek(handle(file).descriptor(), offset, whence == Vfs.SEEK_DATA);
+    return files.io().seek(handle(file).descriptor(), offset, whence == Vfs.SEEK_DATA);
   }
 
   long copyRange(
@@ -118,8 +118,10 @@ final class FileCalls {
           locks.requireNotLost(to.locking());
         };
     long count =
-        files.copyRange(
-            from.descriptor(), sourceOffset, to.descriptor(), targetOffset, length, check);
+        files
+            .io()
+            .copyRange(
+                from.descriptor(), sourceOffset, to.descriptor(), targetOffset, length, check);
     if (count > 0) {
       wasRead(from);
     }
@@ -130,13 +132,13 @@ final class FileCalls {
     OpenHandle handle = handle(file);
     // Who only reads does not answer for what others write; but a lock given up now brings it.
     if (handle.mayWrite() || locks.isLocked(handle.inode())) {
-      files.flush(handle.descriptor());
+      files.sync().flush(handle.descriptor());
     }
     locks.flushed(handle.locking());
   }
 
   void sync(Vfs.OpenFile file, boolean dataOnly) {
-    files.sync(sound(file).descriptor());
+    files.sync().sync(sound(file).descriptor());
   }
 
   void release(Vfs.OpenFile file) {

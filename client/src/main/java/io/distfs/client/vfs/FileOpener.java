@@ -1,7 +1,7 @@
 package io.distfs.client.vfs;
 
-import io.distfs.client.file.Files;
 import io.distfs.client.file.OpenDescriptor;
+import io.distfs.client.file.OpenFiles;
 import io.distfs.client.lock.Locks;
 import io.distfs.client.meta.MetadataClient;
 import io.distfs.client.namespace.NodeChanges;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** Opens regular files, made or found. Thread-safe; blocks its callers. */
 final class FileOpener {
   private final MetadataClient metadata;
-  private final Files files;
+  private final OpenFiles opens;
   private final Locks locks;
   private final NodeChanges changes;
   private final RefusedOpens refusedOpens;
@@ -33,13 +33,13 @@ final class FileOpener {
    */
   FileOpener(
       MetadataClient metadata,
-      Files files,
+      OpenFiles opens,
       Locks locks,
       NodeChanges changes,
       RefusedOpens refusedOpens,
       Function<InodeId, @Nullable Attributes> believed) {
     this.metadata = metadata;
-    this.files = files;
+    this.opens = opens;
     this.locks = locks;
     this.changes = changes;
     this.refusedOpens = refusedOpens;
@@ -78,12 +78,12 @@ final class FileOpener {
     requirePermitted(inode, openFlags);
     try {
       if (OpenFlags.has(openFlags, OpenFlags.TRUNCATE)) {
-        return opened(files.opens().openTruncated(inode, credentials, beforeWriting), openFlags);
+        return opened(opens.openTruncated(inode, credentials, beforeWriting), openFlags);
       }
       if (writes) {
         beforeWriting.run();
       }
-      return opened(files.opens().open(inode, writes, () -> believed.apply(inode)), openFlags);
+      return opened(opens.open(inode, writes, () -> believed.apply(inode)), openFlags);
     } catch (FsException e) {
       if (e.errno() == Errno.ESTALE) {
         refusedOpens.add(inode); // the kernel looks the name up again, and shall find the truth
@@ -96,7 +96,7 @@ final class FileOpener {
   OpenHandle openNameless(InodeId inode, int openFlags, Credentials credentials) {
     requirePermitted(inode, openFlags);
     boolean truncates = OpenFlags.has(openFlags, OpenFlags.TRUNCATE);
-    return opened(files.opens().openNameless(inode, truncates, credentials), openFlags);
+    return opened(opens.openNameless(inode, truncates, credentials), openFlags);
   }
 
   /** Writes are buffered, so the server's refusal would come too late. */
@@ -114,7 +114,7 @@ final class FileOpener {
     InodeId inode = descriptor.inode();
     int inodeFlags = descriptor.inodeFlags();
     if (OpenFlags.isForbidden(openFlags, inodeFlags)) {
-      files.opens().letGo(inode);
+      opens.letGo(inode);
       throw new FsException(Errno.EPERM, "inode " + inode + " is immutable or append-only");
     }
     boolean onlyAppends = OpenFlags.has(inodeFlags, InodeFlags.APPEND_ONLY);

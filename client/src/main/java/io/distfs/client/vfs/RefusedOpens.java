@@ -1,7 +1,7 @@
 package io.distfs.client.vfs;
 
 import io.distfs.client.clock.ClientClock;
-import io.distfs.client.file.Files;
+import io.distfs.client.file.OpenFiles;
 import io.distfs.client.namespace.Resolver;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -25,13 +25,13 @@ final class RefusedOpens {
   private static final int LOOKUPS_MAX = 5;
 
   private final Resolver resolver;
-  private final Files files;
+  private final OpenFiles opens;
   private final ClientClock clock;
   private volatile long lastNanos;
 
-  RefusedOpens(Resolver resolver, Files files, ClientClock clock) {
+  RefusedOpens(Resolver resolver, OpenFiles opens, ClientClock clock) {
     this.resolver = resolver;
-    this.files = files;
+    this.opens = opens;
     this.clock = clock;
     this.lastNanos = clock.nanos() - RECENT_NANOS;
   }
@@ -46,7 +46,7 @@ final class RefusedOpens {
   Attributes lookup(InodeId parent, FileName name) {
     boolean isRecent = clock.nanos() - lastNanos < RECENT_NANOS;
     for (int i = 1; isRecent && i < LOOKUPS_MAX; i++) {
-      long stamp = files.opens().stamp();
+      long stamp = opens.stamp();
       Attributes found = resolver.lookup(parent, name);
       if (found.type() != FileType.REGULAR || hold(found.inode(), stamp)) {
         return found;
@@ -58,7 +58,7 @@ final class RefusedOpens {
   /** False if the file is gone. */
   private boolean hold(InodeId inode, long stamp) {
     try {
-      files.opens().holdForAMoment(inode, stamp);
+      opens.holdForAMoment(inode, stamp);
       return true;
     } catch (FsException e) {
       if (e.errno() != Errno.ESTALE) {

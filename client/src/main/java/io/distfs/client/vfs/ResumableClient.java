@@ -261,7 +261,7 @@ public final class ResumableClient {
         Waiting.on(
             CompletableFuture.runAsync(
                 () -> {
-                  parts.files().syncNames();
+                  parts.files().sync().syncNames();
                   parts.vfs().flushAccessTimes(deadline);
                 },
                 parts.background()),

@@ -22,8 +22,10 @@ class ClientOwnersTest {
       noClasses()
           .that()
           .doNotHaveSimpleName("Mutator")
+          .and()
+          .resideOutsideOfPackage("..file")
           .should()
-          .accessTargetWhere(member("Files", "admit\\w*"));
+          .accessTargetWhere(member("CloseBarrier", "admit\\w*"));
 
   @ArchTest
   static final ArchRule onlyTheLedgerKeepsLosses =
