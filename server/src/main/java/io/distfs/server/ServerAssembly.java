@@ -176,7 +176,10 @@ public final class ServerAssembly implements AutoCloseable {
   /** Whether this server leads and knows its own space: then clients get everything from it. */
   public boolean isReady() {
     Wired now = wired;
-    if (now == null || !now.raft().isLeader() || !now.blocks().isOpen()) {
+    if (now == null
+        || !now.catchUp().isDone()
+        || !now.raft().isLeader()
+        || !now.blocks().isOpen()) {
       return false;
     }
     if (now.board().last(now.self().id()) == null) {
@@ -197,6 +200,9 @@ public final class ServerAssembly implements AutoCloseable {
 
   private @Nullable String whyNotReady() {
     Wired now = wired;
+    if (now != null && !now.catchUp().isDone()) {
+      return now.catchUp().explain();
+    }
     if (now == null || now.raft().leader() == null) {
       return "no leader";
     }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.distfs.rules.row.Level;
 import io.distfs.server.assembly.LiveSettings;
 import io.distfs.server.assembly.ServerSettings;
 import io.distfs.server.cluster.DataFolder;
@@ -63,8 +62,8 @@ class RolledBackServerTest {
     return folder.resolve("data");
   }
 
-  private void format(int level, boolean withDisk) throws IOException {
-    Formatter.format(data(), Formatter.newCluster(List.of(address), 1, Instant.EPOCH), level, ONLY);
+  private void format(boolean withDisk) throws IOException {
+    Formatter.format(data(), Formatter.newCluster(List.of(address), 1, Instant.EPOCH), ONLY);
     disks = withDisk ? List.of(Files.createDirectory(folder.resolve("disk"))) : List.of();
   }
 
@@ -136,7 +135,7 @@ class RolledBackServerTest {
 
   @Test
   void rollbackIsRefusedAndCanBeUndone() throws IOException {
-    format(Level.HIGHEST, true);
+    format(true);
     runAndWrite("old");
     copy(data(), folder.resolve("image"));
     BlockId newer = runAndWrite("new");
@@ -153,7 +152,7 @@ class RolledBackServerTest {
 
   @Test
   void acceptedRollbackReusesNoBlockIdEvenIfItIsRepeated() throws IOException {
-    format(Level.HIGHEST, true);
+    format(true);
     BlockId old = runAndWrite("old");
     copy(data(), folder.resolve("image"));
     BlockId newest = runAndWrite("new");
@@ -173,7 +172,7 @@ class RolledBackServerTest {
   @Test
   void blocksInTheDataDirectoryExposeOlderMetadataButNotAnOlderStateWithItsLog()
       throws IOException {
-    format(Level.HIGHEST, false);
+    format(false);
     runAndWrite("old");
     copy(data(), folder.resolve("image"));
     BlockId newer = runAndWrite("new");
@@ -190,7 +189,7 @@ class RolledBackServerTest {
 
   @Test
   void diskThatWasAbsentUntilTheLogPassedItsMarkStillExposesTheRollback() throws IOException {
-    format(Level.HIGHEST, true);
+    format(true);
     runAndWrite("old");
     copy(data(), folder.resolve("image"));
     runAndWrite("new");
@@ -211,7 +210,7 @@ class RolledBackServerTest {
 
   @Test
   void blockThatOnlyOtherMetadataHasFreedStays() throws IOException {
-    format(Level.HIGHEST, true);
+    format(true);
     BlockId old = runAndWrite("old");
     copy(data(), folder.resolve("image"));
     runAndWrite("new");
@@ -265,7 +264,7 @@ class RolledBackServerTest {
 
   /** The image gets a second disk. Returns the block "new", which it does not know. */
   private BlockId startImageWithoutItsDisk() throws IOException {
-    format(Level.HIGHEST, true);
+    format(true);
     runAndWrite("old");
     copy(data(), folder.resolve("image"));
     BlockId newer = runAndWrite("new");
@@ -345,7 +344,7 @@ class RolledBackServerTest {
 
   @Test
   void backupOfABusyServerReplacesALostDataDirectoryOnceThatIsAccepted() throws IOException {
-    format(Level.HIGHEST, true);
+    format(true);
     start();
     BlockId old = write("old");
     Path backup = folder.resolve("backup");
@@ -376,7 +375,7 @@ class RolledBackServerTest {
 
   @Test
   void damagedBackupIsNotRestored() throws IOException {
-    format(Level.HIGHEST, false);
+    format(false);
     start();
     write("old");
     Path backup = folder.resolve("backup");
@@ -390,13 +389,5 @@ class RolledBackServerTest {
     Path empty = folder.resolve("empty");
     assertThatThrownBy(() -> Restore.into(empty, backup)).hasMessageContaining("checksum");
     assertThat(empty.resolve("meta")).doesNotExist();
-  }
-
-  @Test
-  void nothingIsRecordedBelowTheFeatureLevel() throws IOException {
-    format(Level.RESILIENCE - 1, false);
-    runAndWrite("old");
-    assertThat(data().resolve("runs.json")).doesNotExist();
-    assertThat(data().resolve("blocks/PROGRESS")).doesNotExist();
   }
 }

@@ -8,6 +8,7 @@ import io.distfs.rules.row.MetaStore;
 import io.distfs.rules.row.Table;
 import io.distfs.server.store.RocksDbMetaStore;
 import io.distfs.server.store.StoreSettings;
+import io.distfs.server.upgrade.CatchUp;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -77,12 +78,12 @@ class UpgradeTest {
 
   @Test
   void serversAreUpgradedOneByOneWhileFilesChange() {
-    startAll(Level.FIRST);
+    startAll(CatchUp.LEVEL);
     try (TestClient client = new TestClient(cluster.addresses());
         FileWriter writer = new FileWriter(cluster.addresses(), "f")) {
       for (ServerInfo server : cluster.map().servers()) {
         writer.awaitMore();
-        assertThat(upgrade().level()).as("one server knows nothing newer").isEqualTo(Level.FIRST);
+        assertThat(upgrade().level()).as("one server knows nothing newer").isEqualTo(CatchUp.LEVEL);
         cluster.stop(server.id());
         writer.awaitMore();
         cluster.startKnowing(server.id(), Level.HIGHEST);
@@ -110,7 +111,7 @@ class UpgradeTest {
   void serverThatDoesNotKnowTheLevelDoesNotStart() {
     ServerId server = new ServerId(1);
     cluster.format(3, 0);
-    assertThatThrownBy(() -> cluster.startKnowing(server, Level.FIRST))
+    assertThatThrownBy(() -> cluster.startKnowing(server, CatchUp.LEVEL))
         .isInstanceOfSatisfying(
             FsException.class, e -> assertThat(e.errno()).isEqualTo(Errno.EPROTO))
         .hasMessageContaining("install the version that the other servers run");

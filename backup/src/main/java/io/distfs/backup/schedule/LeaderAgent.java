@@ -1,7 +1,6 @@
 package io.distfs.backup.schedule;
 
 import io.distfs.client.backup.BackupCheck;
-import io.distfs.server.leader.LeaderContext;
 import io.distfs.server.offload.BackupAgent;
 import io.distfs.server.offload.Bucket;
 import io.distfs.server.task.Step;
@@ -9,7 +8,6 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.StorageClass;
 import io.distfs.shared.maintenance.Activity;
 import io.distfs.shared.message.Command;
-import io.distfs.shared.message.FeatureLevel;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.StoreChange;
 import io.distfs.shared.metrics.Metrics;
@@ -75,9 +73,8 @@ public final class LeaderAgent implements BackupAgent {
             this::export);
   }
 
-  private boolean isEnabled() {
-    LeaderContext cluster = host.context().cluster();
-    return cluster.raft().isLeader() && cluster.state().level() >= FeatureLevel.SCALE;
+  private boolean isLeader() {
+    return host.context().cluster().raft().isLeader();
   }
 
   private Overview overview() {
@@ -92,7 +89,7 @@ public final class LeaderAgent implements BackupAgent {
   }
 
   private void export(Metrics.Samples out) {
-    Overview overview = isEnabled() ? overview() : Overview.EMPTY;
+    Overview overview = isLeader() ? overview() : Overview.EMPTY;
     for (Overview.Schedule schedule : overview.schedules()) {
       out.add(
           (double)
@@ -108,7 +105,7 @@ public final class LeaderAgent implements BackupAgent {
 
   @Override
   public List<Activity> activities() {
-    if (!isEnabled()) {
+    if (!isLeader()) {
       return List.of();
     }
     return Stream.concat(

@@ -11,7 +11,6 @@ import io.distfs.shared.fs.Attributes.Content;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.StorageClass;
 import io.distfs.shared.inspect.Printable;
-import io.distfs.shared.message.FeatureLevel;
 import io.distfs.shared.message.StoreChange;
 import io.distfs.shared.runtime.RetryPolicy;
 import io.distfs.shared.runtime.Scheduler;
@@ -47,20 +46,14 @@ record LeaderStore(StoreContext context, StorageClass.InStore id) implements Bac
 
   @Override
   public List<BackupNote> notes() {
-    return hasNotes() ? new BackupRecords(context).notes() : List.of();
+    return new BackupRecords(context).notes();
   }
 
   /** EBUSY if another session has the lock. */
   @Override
   public void change(StoreChange.OfBackups change) {
     context.cluster().requireActive();
-    if (hasNotes() || !(change instanceof StoreChange.NoteBackups)) {
-      var _ = new BackupRecords(context).serve(Optional.of(change));
-    }
-  }
-
-  private boolean hasNotes() {
-    return context.cluster().state().level() >= FeatureLevel.SCALE;
+    var _ = new BackupRecords(context).serve(Optional.of(change));
   }
 
   @Override

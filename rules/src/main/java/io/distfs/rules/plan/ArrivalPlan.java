@@ -25,7 +25,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the steps of one {@link TrashChange.Arrive} by trying them. Not thread-safe. */
-final class ArrivalPlan implements TrashIntake.Batch {
+final class ArrivalPlan {
   /** One more step changes up to three inodes and two names for each level of a path. */
   private static final int CHANGED_ENOUGH = TrashChange.CHANGED_MAX - 3 * TrashTable.DEPTH_MAX - 8;
 
@@ -51,8 +51,7 @@ final class ArrivalPlan implements TrashIntake.Batch {
     this.arrival = new TrashArrival(scratch);
   }
 
-  @Override
-  public boolean isFull() {
+  boolean isFull() {
     return steps.size() == TrashChange.ITEMS_MAX
         || Math.max(inodes.size(), names.size()) > CHANGED_ENOUGH
         || arrival.isFull();
@@ -71,9 +70,13 @@ final class ArrivalPlan implements TrashIntake.Batch {
     }
   }
 
-  /** What a directory's run has left goes first, even while the directory is open somewhere. */
-  @Override
-  public TrashChange.@Nullable Step offer(
+  /**
+   * Takes what it can of a pending orphan. What a directory's run has left goes first, even while
+   * the directory is open somewhere.
+   *
+   * @return where the next plan goes on with this orphan; null if it is done with
+   */
+  TrashChange.@Nullable Step offer(
       OrphanRecord orphan, TrashRecord record, TrashChange.@Nullable Step from) {
     if (new Records(reader).require(orphan.inode()).isDirectory()) {
       TrashChange.Step rest = offerRun(orphan.inode(), record.origin().contentRun(), from);
@@ -131,8 +134,7 @@ final class ArrivalPlan implements TrashIntake.Batch {
     }
   }
 
-  @Override
-  public @Nullable TrashChange command() {
+  @Nullable TrashChange command() {
     return steps.isEmpty()
         ? null
         : new TrashChange.Arrive(steps, List.copyOf(inodes), List.copyOf(names));

@@ -3,10 +3,8 @@ package io.distfs.rules.plan;
 import io.distfs.rules.apply.TrashArrival;
 import io.distfs.rules.query.StateFacts;
 import io.distfs.rules.row.Keys;
-import io.distfs.rules.row.Level;
 import io.distfs.rules.row.MetaReader;
 import io.distfs.rules.row.OrphanRecord;
-import io.distfs.rules.row.Records;
 import io.distfs.rules.row.Table;
 import io.distfs.rules.row.TrashRecord;
 import io.distfs.rules.row.TrashTable;
@@ -42,21 +40,6 @@ public final class TrashIntake {
   /** The next row of hard links to look at; null between two searches. */
   private byte @Nullable [] linkPosition;
 
-  /** One command in the making. */
-  interface Batch {
-    boolean isFull();
-
-    /**
-     * Takes what it can of a pending orphan.
-     *
-     * @return where the next batch goes on with this orphan; null if it is done with
-     */
-    TrashChange.@Nullable Step offer(
-        OrphanRecord orphan, TrashRecord record, TrashChange.@Nullable Step from);
-
-    @Nullable TrashChange command();
-  }
-
   /** Leaves out what would change these inodes, so that it holds up nothing else. */
   public TrashIntake(Predicate<List<InodeId>> isBlocked) {
     this.isBlocked = isBlocked;
@@ -70,7 +53,7 @@ public final class TrashIntake {
   /** The next command of this pass; null at its end, after which the next call begins another. */
   public @Nullable TrashChange next(MetaReader reader) {
     long end = new StateFacts(reader).orphansReportedByAll() + 1;
-    Batch batch = begin(reader, end - 1);
+    ArrivalPlan batch = begin(reader, end - 1);
     try (MetaReader.Cursor cursor =
         reader.scan(Table.ORPHAN, Keys.of(Math.min(position, end)), Keys.of(end))) {
       while (!batch.isFull() && cursor.next()) {
@@ -96,11 +79,9 @@ public final class TrashIntake {
     return command;
   }
 
-  private Batch begin(MetaReader reader, long reported) {
+  private ArrivalPlan begin(MetaReader reader, long reported) {
     reportedAtStart = isInPass ? reportedAtStart : reported;
-    if (new Records(reader).level() < Level.RESILIENCE) {
-      return new MovePlan(new Records(reader), isBlocked);
-    }
+
     ArrivalPlan plan = new ArrivalPlan(reader, isBlocked);
     if (!isInPass) {
       plan.offerLastLinks();

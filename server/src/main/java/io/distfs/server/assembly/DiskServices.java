@@ -1,7 +1,6 @@
 package io.distfs.server.assembly;
 
 import io.distfs.rules.query.StateFacts;
-import io.distfs.rules.row.Level;
 import io.distfs.rules.row.MetaStore;
 import io.distfs.server.cluster.DataFolder;
 import io.distfs.server.disk.BlockSpace;
@@ -43,11 +42,7 @@ final class DiskServices {
    * hung one.
    */
   static DiskArray open(
-      ServerWiring.Parts server,
-      DataFolder folder,
-      MetadataState state,
-      RollbackGuard guard,
-      TaskRunner tasks) {
+      ServerWiring.Parts server, DataFolder folder, RollbackGuard guard, TaskRunner tasks) {
     ServerSettings settings = server.settings();
     Platform platform = server.parts().platform();
     Closing closing = server.closing();
@@ -61,7 +56,6 @@ final class DiskServices {
                     folder.self().uuid(),
                     guard,
                     () -> settings.live().get().disks(),
-                    () -> state.level() >= Level.DISKS,
                     (directory, holdsMetadata) ->
                         space.of(platform.filesystem(directory), holdsMetadata),
                     platform::openBlocks,
@@ -75,7 +69,7 @@ final class DiskServices {
   /** What the disks record of a running server's metadata. */
   static RollbackGuard.Progress progress(MetadataState state, RaftMember raft) {
     return new RollbackGuard.Progress(
-        () -> state.level() >= Level.RESILIENCE,
+
         // With other servers, an entry can be applied before this server has fsynced it.
         () -> Math.min(state.appliedIndex(), raft.durableIndex()),
         () -> {

@@ -26,7 +26,7 @@ final class EndorsementServices {
     }
     ClusterId cluster = core.folder().map().cluster();
     chores.repeat(
-        TaskSpec.onEveryServer("endorsements", OwnEndorsements.PERIOD),
+        TaskSpec.fromStart("endorsements", OwnEndorsements.PERIOD),
         new OwnEndorsements(
             access,
             new Endorsement.Claim(cluster, core.id(), key.id()),

@@ -1,6 +1,5 @@
 package io.distfs.server.assembly;
 
-import io.distfs.rules.row.Level;
 import io.distfs.server.cluster.DataFolder;
 import io.distfs.server.cluster.ReportBoard;
 import io.distfs.server.membership.Admission;
@@ -116,19 +115,14 @@ final class MemberServices {
   }
 
   void schedule(TaskLane chores) {
+    chores.repeat(TaskSpec.onLeader("admission", DUTY_PERIOD), admission::run);
+    chores.repeat(TaskSpec.onLeader("server-keys", DUTY_PERIOD), serverKeys::run);
+    chores.repeat(TaskSpec.onLeader("server-moves", DUTY_PERIOD), moves::run);
+    chores.repeat(TaskSpec.fromStart("key-inquiry", STANDING_PERIOD), inquiry::run);
+    chores.start(TaskSpec.onLeader("log-notes", DUTY_PERIOD), logNotes);
+    chores.repeat(TaskSpec.onLeader("session-timeout", STANDING_PERIOD), sessions::run);
     chores.repeat(
-        TaskSpec.onLeader("admission", DUTY_PERIOD).fromLevel(Level.MEMBERS), admission::run);
-    chores.repeat(
-        TaskSpec.onLeader("server-keys", DUTY_PERIOD).fromLevel(Level.KEYS), serverKeys::run);
-    chores.repeat(
-        TaskSpec.onLeader("server-moves", DUTY_PERIOD).fromLevel(Level.JOINING), moves::run);
-    chores.repeat(TaskSpec.onEveryServer("key-inquiry", STANDING_PERIOD), inquiry::run);
-    chores.start(TaskSpec.onLeader("log-notes", DUTY_PERIOD).fromLevel(Level.JOINING), logNotes);
-    chores.repeat(
-        TaskSpec.onLeader("session-timeout", STANDING_PERIOD).fromLevel(Level.JOINING),
-        sessions::run);
-    chores.repeat(
-        TaskSpec.onEveryServer("standing", STANDING_PERIOD),
+        TaskSpec.fromStart("standing", STANDING_PERIOD),
         () -> parts.standing().run(parts.raft(), parts.raft().group()));
   }
 

@@ -26,10 +26,10 @@ final class NetworkChecks {
             network.client(Identity.server(core.folder().map().cluster(), core.id())));
     TaskLane checks = closing.add("network checks", core.tasks().lane("distfs-network"));
     checks.repeat(
-        TaskSpec.onEveryServer("watchdog", LeaderWatchdog.PERIOD),
+        TaskSpec.fromStart("watchdog", LeaderWatchdog.PERIOD),
         new LeaderWatchdog(core.raft(), probes, () -> followers(core)));
     checks.repeat(
-        TaskSpec.onEveryServer("address", AddressWatch.PERIOD),
+        TaskSpec.fromStart("address", AddressWatch.PERIOD),
         new AddressWatch(core.settings().address(), () -> core.raft().leader() != null));
   }
 

@@ -31,8 +31,7 @@ final class RebuildServices {
 
   void schedule(Closing closing, TaskLane chores) {
     chores.repeat(
-        TaskSpec.onEveryServer("peers", PERIOD),
-        () -> core.damage().setPeers(core.peers().others()));
+        TaskSpec.fromStart("peers", PERIOD), () -> core.damage().setPeers(core.peers().others()));
     chores.repeat(
         TaskSpec.onEveryServer("snapshot-offers", PERIOD), core.raft().snapshots()::expireOffers);
     closing

@@ -1,6 +1,5 @@
 package io.distfs.server.assembly;
 
-import io.distfs.rules.row.Level;
 import io.distfs.server.disk.DiskArray;
 import io.distfs.server.maintenance.MaintenanceService;
 import io.distfs.server.membership.ServerMonitor;
@@ -185,9 +184,7 @@ final class RepairServices {
     TaskLane sweeps = closing.add("sweeps", core.tasks().lane("distfs-sweeps", store.opened()));
     sweeps.repeat(TaskSpec.onEveryServer("sweep", AUDIT_PERIOD), audit::run);
     sweeps.repeat(
-        TaskSpec.onEveryServer("upload-moves", STEP_PERIOD)
-            .dormantUnless(uploads::isDue)
-            .fromLevel(Level.SCALE),
+        TaskSpec.onEveryServer("upload-moves", STEP_PERIOD).dormantUnless(uploads::isDue),
         uploads::run);
     sweeps.repeat(
         TaskSpec.onEveryServer("block-lists", AUDIT_PERIOD).dormantWhenIdle(),
@@ -197,11 +194,9 @@ final class RepairServices {
     inventories.repeat(
         TaskSpec.onEveryServer("inventory", INVENTORY_PERIOD).dormantUnless(inventory::isDue),
         inventory::run);
-    // At a lower level the leader would delete a damaged replica, whose intact parts may be needed.
+
     inventories.repeat(
-        TaskSpec.onEveryServer("replica-reports", STEP_PERIOD)
-            .dormantWhenIdle()
-            .fromLevel(Level.SELF_HEALING),
+        TaskSpec.onEveryServer("replica-reports", STEP_PERIOD).dormantWhenIdle(),
         this::flushReports);
   }
 

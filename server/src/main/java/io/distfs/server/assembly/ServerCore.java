@@ -54,17 +54,6 @@ record ServerCore(
     return settings.live().get();
   }
 
-  /** Throws EOPNOTSUPP, with the remedy, below that feature level. */
-  void requireLevel(int level) {
-    if (state.level() < level) {
-      throw new FsException(
-          Errno.EOPNOTSUPP,
-          "this needs feature level "
-              + level
-              + ": upgrade all servers, then run 'distfs upgrade --now'");
-    }
-  }
-
   @Override
   public CompletableFuture<ByteBuffer> call(
       ServerId server, MessageKind kind, RpcClient.Outgoing request, Duration limit) {

@@ -17,6 +17,7 @@ import io.distfs.server.store.DurableMetaStore;
 import io.distfs.server.task.TaskLane;
 import io.distfs.server.task.TaskRunner;
 import io.distfs.server.task.TaskSpec;
+import io.distfs.server.upgrade.CatchUp;
 import io.distfs.server.upgrade.Upgrades;
 import io.distfs.shared.ProductVersion;
 import io.distfs.shared.message.AccessChange;
@@ -60,6 +61,7 @@ final class ServerServices {
       DurableMetaStore store,
       DiskArray blocks,
       KnownKeys keys,
+      CatchUp catchUp,
       Standing standing,
       ServerNetwork network,
       RpcMetrics rpcMetrics,
@@ -164,15 +166,21 @@ final class ServerServices {
     TaskRunner tasks = core.tasks();
     TaskLane chores = closing.add("chores", tasks.lane("distfs-chores"));
     TaskLane looks = closing.add("disk checks", tasks.lane("distfs-disk"));
-    looks.repeat(TaskSpec.onEveryServer("disk-space", LOOK_PERIOD), this::checkDisk);
+    looks.repeat(TaskSpec.fromStart("disk-space", LOOK_PERIOD), this::checkDisk);
     looks.repeat(
         TaskSpec.onLeader("cluster-space", LOOK_PERIOD), () -> metadata.lookAtRoom(core.id()));
     TaskLane room = closing.add("room", tasks.lane("distfs-room")); // a round may take minutes
-    room.repeat(TaskSpec.onEveryServer("free-space", REPORT_PERIOD), core.dataDisk()::makeRoom);
+    room.repeat(TaskSpec.fromStart("free-space", REPORT_PERIOD), core.dataDisk()::makeRoom);
     room.repeat(TaskSpec.onEveryServer("flush", REPORT_PERIOD), parts.store()::flushInPause);
-    chores.repeat(TaskSpec.onEveryServer("report", REPORT_PERIOD), reporter::run);
+    chores.repeat(TaskSpec.fromStart("report", REPORT_PERIOD), reporter::run);
     metadata.schedule(closing, tasks, chores);
     chores.repeat(TaskSpec.onLeader("upgrade", REPORT_PERIOD), upgrades::tick);
+    if (!parts.catchUp().isDone()) {
+      chores.repeat(
+          TaskSpec.fromStart("catch-up", LOOK_PERIOD)
+              .dormantUnless(() -> !parts.catchUp().isDone()),
+          () -> parts.catchUp().raiseIfLeading(core.raft(), metadata.commands()));
+    }
     members.schedule(chores);
     NetworkChecks.schedule(core, parts.network(), closing);
     blockServices.schedule(closing, chores);

@@ -1,6 +1,5 @@
 package io.distfs.server.assembly;
 
-import io.distfs.rules.row.Level;
 import io.distfs.server.cluster.DataFolder;
 import io.distfs.server.cluster.DiskWatch;
 import io.distfs.server.cluster.FolderLayout;
@@ -24,6 +23,7 @@ import io.distfs.server.security.Whereabouts;
 import io.distfs.server.session.ReadOnlyThrottle;
 import io.distfs.server.store.DurableMetaStore;
 import io.distfs.server.task.TaskRunner;
+import io.distfs.server.upgrade.CatchUp;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.fs.Timestamp;
@@ -97,6 +97,7 @@ public final class ServerWiring {
       ReportBoard board,
       Reporter reporter,
       MetadataState state,
+      CatchUp catchUp,
       StoreFences fences) {}
 
   /** What a server has opened from its own disks, before it contacts another server. */
@@ -104,6 +105,7 @@ public final class ServerWiring {
       DataFolder folder,
       DurableMetaStore store,
       MetadataState state,
+      CatchUp catchUp,
       KnownKeys keys,
       Whereabouts peers,
       RollbackGuard guard,
@@ -130,6 +132,7 @@ public final class ServerWiring {
 
     Storage storage = openStorage(folder);
     MetadataState state = storage.state();
+    CatchUp catchUp = storage.catchUp();
 
     // Pools, network, consensus.
     ServerPools pools = ServerPools.start(closing, server.metrics());
@@ -145,7 +148,7 @@ public final class ServerWiring {
       // Before it can lead, or announce an address that it cannot have.
       platform.requireFree(settings.listenOn(), settings.listen());
     }
-    rpc.keepTo(oldCopies); // not earlier: it refuses every peer until the log is read
+    rpc.keepTo(catchUp.and(oldCopies)); // not earlier: all peers are refused until the log is read
     folder.begin(); // from here on it may vote
     RaftMember raft =
         closing.add(
@@ -173,6 +176,7 @@ public final class ServerWiring {
                 storage.store(),
                 storage.blocks(),
                 storage.keys(),
+                catchUp,
                 standing,
                 network,
                 rpcMetrics,
@@ -180,21 +184,33 @@ public final class ServerWiring {
     Routes routes = services.start(closing);
 
     // From here on requests come in.
-    serveAdmin(folder.layout(), identity, routes.socketHandlers());
+    Map<MessageKind, RequestHandler> adminHandlers = routes.socketHandlers();
+    adminHandlers.replaceAll(catchUp::gate);
+    serveAdmin(folder.layout(), identity, adminHandlers);
     // Last: the simulation takes this call to mean that the member can be reached.
     routes.handleRaw(MessageKind.RAFT, raft.requests());
     ReadOnlyThrottle throttle = new ReadOnlyThrottle(Scheduler.current()::nanos);
     Map<MessageKind, RequestHandler> handlers =
-        routes.networkHandlers(rpcMetrics::measured, throttle::limit);
+        routes.networkHandlers(rpcMetrics::measured, catchUp::gate, throttle::limit);
     String admin = services.adminSocket();
     Reception reception =
         new Reception(
-            identity, standing.introducer(state, admin), handlers, services.denials()::count);
+            identity,
+            standing.introducer(state, catchUp, admin),
+            handlers,
+            services.denials()::count);
     closing
         .add("transport", receive(reception, listening))
         .measureWith(rpcMetrics); // to be closed first
     return new Wired(
-        self, raft, storage.blocks(), core.board(), services.reporter(), state, services.fences());
+        self,
+        raft,
+        storage.blocks(),
+        core.board(),
+        services.reporter(),
+        state,
+        catchUp,
+        services.fences());
   }
 
   /** Opens the state and, unless that was rolled back, begins to open the blocks. */
@@ -205,9 +221,7 @@ public final class ServerWiring {
     MetadataState state =
         MetadataState.open(store, folder.map(), folder.level(), server.levelHighest());
     KnownKeys keys = new KnownKeys(state, Neighbours.load(folder.layout().neighbours()));
-    if (state.level() < Level.JOINING) {
-      network.requireAddress(self); // the cluster cannot learn another one yet
-    }
+
     Whereabouts peers =
         new Whereabouts(
             new Whereabouts.Own(self.id(), settings.here(), settings.address()),
@@ -225,14 +239,16 @@ public final class ServerWiring {
     if (rollback.isPresent()) {
       throw RollbackGuard.refusal(rollback.get());
     }
+    CatchUp catchUp = new CatchUp(state::level);
     TaskRunner tasks =
         new TaskRunner(
-            state::level,
+            catchUp::isDone,
             failure -> MetadataDamage.in(failure) != null,
             Scheduler.current()::nanos);
     tasks.export(server.metrics());
-    DiskArray blocks = openBlocks(folder, state, guard, tasks);
-    return new Storage(folder, store, state, keys, peers, guard, appliedAtStart, tasks, blocks);
+    DiskArray blocks = openBlocks(folder, guard, tasks);
+    return new Storage(
+        folder, store, state, catchUp, keys, peers, guard, appliedAtStart, tasks, blocks);
   }
 
   private ServerCore newCore(Storage storage, ServerPools pools, PeerRpc rpc, RaftMember raft) {
@@ -293,9 +309,8 @@ public final class ServerWiring {
   }
 
   /** The tables of many block files take minutes after a crash: the others do not wait for that. */
-  private DiskArray openBlocks(
-      DataFolder folder, MetadataState state, RollbackGuard guard, TaskRunner tasks) {
-    DiskArray blocks = DiskServices.open(server, folder, state, guard, tasks);
+  private DiskArray openBlocks(DataFolder folder, RollbackGuard guard, TaskRunner tasks) {
+    DiskArray blocks = DiskServices.open(server, folder, guard, tasks);
     var _ =
         blocks
             .opened()

@@ -1,6 +1,5 @@
 package io.distfs.server.assembly;
 
-import io.distfs.rules.row.Level;
 import io.distfs.rules.row.StorageTable;
 import io.distfs.rules.row.StoreTable;
 import io.distfs.server.leader.LeaderContext;
@@ -98,13 +97,12 @@ final class StoreServices implements UploadGate {
   }
 
   private JobProgress pollCommand(StoreRequest.Numbered numbered) {
-    core.requireLevel(Level.RESILIENCE);
+
     return core.maintenance().poll(numbered, () -> commands.start(numbered.request()));
   }
 
   private Optional<BackupState> serveBackupState(Optional<StoreChange.OfBackups> change) {
-    core.requireLevel(
-        change.orElse(null) instanceof StoreChange.NoteBackups ? Level.SCALE : Level.RESILIENCE);
+
     return new BackupRecords(context).serve(change);
   }
 
@@ -120,25 +118,18 @@ final class StoreServices implements UploadGate {
           Pools.stop(jobs);
           Pools.stop(transfers);
         });
-    looks.start(
-        TaskSpec.onLeader("store-monitor", MONITOR_PERIOD)
-            .dormantWhenIdle()
-            .fromLevel(Level.RESILIENCE),
-        monitor);
+    looks.start(TaskSpec.onLeader("store-monitor", MONITOR_PERIOD).dormantWhenIdle(), monitor);
     backups.ifPresent(
         agent ->
             closing
                 .add("backups", core.tasks().lane("distfs-backups"))
                 .start(
-                    TaskSpec.onLeader("backups", MONITOR_PERIOD)
-                        .dormantWhenIdle()
-                        .fromLevel(Level.SCALE)
-                        .withOwnStatus(),
+                    TaskSpec.onLeader("backups", MONITOR_PERIOD).dormantWhenIdle().withOwnStatus(),
                     agent));
     TaskLane lane = closing.add("stores", core.tasks().lane("distfs-stores"));
-    lane.start(TaskSpec.onLeader("stores", KEEP_PERIOD).fromLevel(Level.RESILIENCE), keeper);
+    lane.start(TaskSpec.onLeader("stores", KEEP_PERIOD), keeper);
     lane.repeat(
-        TaskSpec.onEveryServer("store-clients", IDLE_MAX).fromLevel(Level.RESILIENCE),
+        TaskSpec.onEveryServer("store-clients", IDLE_MAX),
         () -> {
           List<StorageClass.InStore> stores =
               context.table(StoreTable::all).stream().map(record -> record.store().id()).toList();

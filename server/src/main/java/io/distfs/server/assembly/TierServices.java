@@ -1,10 +1,8 @@
 package io.distfs.server.assembly;
 
-import io.distfs.rules.row.Level;
 import io.distfs.server.compaction.Packer;
 import io.distfs.server.disk.DiskArray;
 import io.distfs.server.leader.LeaderContext;
-import io.distfs.server.maintenance.Job;
 import io.distfs.server.task.TaskSpec;
 import io.distfs.server.tier.BlockRows;
 import io.distfs.server.tier.Gateway;
@@ -22,7 +20,7 @@ import io.distfs.shared.transport.BlockRpcs;
 import java.time.Duration;
 import java.util.List;
 
-/** Wires the storage classes. All of it waits for feature level 15. */
+/** Wires the storage classes. */
 final class TierServices {
   private static final Duration PERIOD = Duration.ofMillis(500);
 
@@ -67,8 +65,8 @@ final class TierServices {
     relief = new InlineRelief(context, () -> core.live().packInlineAboveBytes());
     core.state().onApplied((commands, _) -> migrator.noteApplied(commands));
     core.state().onDataEvent(migrator::note);
-    core.maintenance().register(Operation.MIGRATE, inode -> migrate(inode, false));
-    core.maintenance().register(Operation.MIGRATE_NOW, inode -> migrate(inode, true));
+    core.maintenance().register(Operation.MIGRATE, inode -> migrator.start(inode, false));
+    core.maintenance().register(Operation.MIGRATE_NOW, inode -> migrator.start(inode, true));
     core.maintenance().addActivities(migrator::activities);
   }
 
@@ -80,18 +78,9 @@ final class TierServices {
   void schedule(Closing closing) {
     closing
         .add("migration", core.tasks().lane("distfs-migrate"))
-        .start(
-            TaskSpec.onLeader("migrate", PERIOD).fromLevel(Level.RESILIENCE).withOwnStatus(),
-            migrator);
+        .start(TaskSpec.onLeader("migrate", PERIOD).withOwnStatus(), migrator);
     closing
         .add("packing of inline data", core.tasks().lane("distfs-pack"))
-        .start(
-            TaskSpec.onLeader("pack-inline", PERIOD).dormantWhenIdle().fromLevel(Level.RESILIENCE),
-            relief);
-  }
-
-  private Job migrate(long inode, boolean ignoresAge) {
-    core.requireLevel(Level.RESILIENCE);
-    return migrator.start(inode, ignoresAge);
+        .start(TaskSpec.onLeader("pack-inline", PERIOD).dormantWhenIdle(), relief);
   }
 }

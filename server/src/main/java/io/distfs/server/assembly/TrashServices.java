@@ -1,7 +1,6 @@
 package io.distfs.server.assembly;
 
 import io.distfs.rules.query.StateFacts;
-import io.distfs.rules.row.Level;
 import io.distfs.rules.row.MetaStore;
 import io.distfs.server.metadata.SystemCommands;
 import io.distfs.server.task.TaskSpec;
@@ -42,9 +41,7 @@ final class TrashServices {
   void schedule(Closing closing) {
     closing
         .add("trash", core.tasks().lane("distfs-trash"))
-        .start(
-            TaskSpec.onLeader("trash", PERIOD).fromLevel(Level.DATA_SERVICES).withOwnStatus(),
-            keeper);
+        .start(TaskSpec.onLeader("trash", PERIOD).withOwnStatus(), keeper);
   }
 
   /** At a shutdown, a command may be waiting for a lease that no mount can release any more. */

@@ -1,7 +1,6 @@
 package io.distfs.server.assembly;
 
 import io.distfs.rules.query.StoredUsage;
-import io.distfs.rules.row.Level;
 import io.distfs.rules.row.MetaStore;
 import io.distfs.server.compaction.BlockBuilder;
 import io.distfs.server.compaction.Compactor;
@@ -9,7 +8,6 @@ import io.distfs.server.compaction.ReferenceIndexer;
 import io.distfs.server.dedup.Deduplicator;
 import io.distfs.server.disk.DiskArray;
 import io.distfs.server.leader.LeaderContext;
-import io.distfs.server.maintenance.Job;
 import io.distfs.server.maintenance.MaintenanceService;
 import io.distfs.server.metadata.LocalBlockTable;
 import io.distfs.server.metadata.MetadataState;
@@ -39,12 +37,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongFunction;
 
-/**
- * Wires compaction, deduplication, scrub, snapshot schedules and the evacuation of block files. All
- * wait for their feature level.
- */
+/** Wires compaction, deduplication, scrub, snapshot schedules and the evacuation of block files. */
 final class UpkeepServices {
   private static final Duration COMPACT_PERIOD = Duration.ofMillis(200);
   private static final Duration LOOK_PERIOD = Duration.ofMillis(500);
@@ -113,15 +107,15 @@ final class UpkeepServices {
     ClusterScrub scrubs =
         new ClusterScrub(state, core.board(), this::pollScrub, core.pools().verifier());
     MaintenanceService maintenance = core.maintenance();
-    maintenance.register(Operation.COMPACT, onceEnabled(compactor::start));
-    maintenance.register(Operation.SCRUB, onceEnabled(scrubs::start));
+    maintenance.register(Operation.COMPACT, compactor::start);
+    maintenance.register(Operation.SCRUB, scrubs::start);
     maintenance.addActivities(compactor::activities);
     maintenance.addActivities(() -> usageCount(state));
     schedules =
         new SnapshotScheduler(state, metadata.commands(), core.tasks(), Scheduler.current()::now);
     maintenance.addActivities(schedules::activities);
     maintenance.addActivities(deduplicator::activities);
-    maintenance.addActivities(() -> isEnabled() ? scrubs.activities() : List.of());
+    maintenance.addActivities(scrubs::activities);
     maintenance.setReclaimableBytes(compactor::reclaimableBytes);
     core.exportMaintenance("scrub", scrubber::bytesRead);
     core.exportMaintenance("compaction", compactedBytes::sum);
@@ -151,18 +145,11 @@ final class UpkeepServices {
     closing
         .add("compaction of busy files", core.tasks().lane("distfs-compact"))
         .repeat(
-            TaskSpec.onLeader("compact-busy", COMPACT_PERIOD)
-                .dormantWhenIdle()
-                .fromLevel(Level.SELF_HEALING)
-                .withOwnStatus(),
+            TaskSpec.onLeader("compact-busy", COMPACT_PERIOD).dormantWhenIdle().withOwnStatus(),
             compactor::compactBusyFiles);
     TaskLane survey = closing.add("compaction survey", core.tasks().lane("distfs-compact-survey"));
-    survey.start(
-        TaskSpec.onLeader("index-references", LOOK_PERIOD).dormantWhenIdle().fromLevel(Level.SCALE),
-        indexer);
-    survey.start(
-        TaskSpec.onLeader("compact", LOOK_PERIOD).fromLevel(Level.SELF_HEALING).withOwnStatus(),
-        compactor);
+    survey.start(TaskSpec.onLeader("index-references", LOOK_PERIOD).dormantWhenIdle(), indexer);
+    survey.start(TaskSpec.onLeader("compact", LOOK_PERIOD).withOwnStatus(), compactor);
     // A deposed leader has to fail the commands that are queued.
     closing
         .add("compaction commands", core.tasks().lane("distfs-compact-command"))
@@ -174,38 +161,16 @@ final class UpkeepServices {
     tiers.schedule(closing);
     closing
         .add("deduplication", core.tasks().lane("distfs-dedup"))
-        .start(
-            TaskSpec.onLeader("dedup", LOOK_PERIOD).fromLevel(Level.DATA_SERVICES).withOwnStatus(),
-            deduplicator);
-    closing.add(
-        "scrub position",
-        () -> {
-          if (isEnabled()) {
-            scrubber.save();
-          }
-        });
+        .start(TaskSpec.onLeader("dedup", LOOK_PERIOD).withOwnStatus(), deduplicator);
+    closing.add("scrub position", scrubber::save);
     TaskLane scrubs = closing.add("scrub", core.tasks().lane("distfs-scrub", blocks.opened()));
     scrubs.start(
-        TaskSpec.onEveryServer("scrub", LOOK_PERIOD).fromLevel(Level.SELF_HEALING).withOwnStatus(),
+        TaskSpec.onEveryServer("scrub", LOOK_PERIOD).withOwnStatus(),
         () -> Step.of(scrubber.run()));
-    scrubs.repeat(
-        TaskSpec.onEveryServer("evacuate", EVACUATE_PERIOD).fromLevel(Level.SELF_HEALING),
-        this::evacuate);
+    scrubs.repeat(TaskSpec.onEveryServer("evacuate", EVACUATE_PERIOD), this::evacuate);
     closing
         .add("snapshot schedules", core.tasks().lane("distfs-schedules"))
-        .start(
-            TaskSpec.onLeader("schedule", LOOK_PERIOD).fromLevel(Level.DATA_SERVICES), schedules);
-  }
-
-  private boolean isEnabled() {
-    return core.state().level() >= Level.SELF_HEALING;
-  }
-
-  private LongFunction<Job> onceEnabled(LongFunction<Job> starter) {
-    return target -> {
-      core.requireLevel(Level.SELF_HEALING);
-      return starter.apply(target);
-    };
+        .start(TaskSpec.onLeader("schedule", LOOK_PERIOD), schedules);
   }
 
   private void evacuate() {

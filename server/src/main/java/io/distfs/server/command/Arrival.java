@@ -1,6 +1,5 @@
 package io.distfs.server.command;
 
-import io.distfs.rules.row.Level;
 import io.distfs.server.assembly.ServerSettings;
 import io.distfs.server.cluster.DataFolder;
 import io.distfs.server.cluster.FolderLayout;
@@ -120,9 +119,7 @@ final class Arrival {
     if (waiting != null) {
       return waiting.reason() != WaitingServer.Reason.START;
     }
-    return own.leader() != null
-        && (leaders.local().level() < Level.KEYS
-            || address.equals(address(leaders, own.answering())));
+    return own.leader() != null && address.equals(address(leaders, own.answering()));
   }
 
   /** The rest of the report by the leader's state; null while that is about to change. */

@@ -5,7 +5,6 @@ import io.distfs.rules.query.StoragePolicies;
 import io.distfs.rules.query.StoredExtents;
 import io.distfs.rules.row.ExtentTable;
 import io.distfs.rules.row.FileRange;
-import io.distfs.rules.row.Level;
 import io.distfs.rules.row.MetaReader;
 import io.distfs.rules.row.ReferenceTable;
 import io.distfs.rules.row.SparseTotals;
@@ -182,7 +181,7 @@ final class CompactionPass {
         continue;
       }
       room -= live;
-      if (context.state().level() >= Level.RESILIENCE && SparsePlanner.needsPack(owners, row)) {
+      if (SparsePlanner.needsPack(owners, row)) {
         packs.add(kindOf(owners.getFirst().inode(), row), PackSource.of(owners));
       } else {
         owners.forEach(

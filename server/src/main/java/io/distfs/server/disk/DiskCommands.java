@@ -7,7 +7,6 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.health.DiskStatus;
 import io.distfs.shared.maintenance.DiskRequest;
 import io.distfs.shared.maintenance.JobProgress;
-import io.distfs.shared.message.FeatureLevel;
 import io.distfs.shared.runtime.Scheduler;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -38,10 +37,7 @@ public final class DiskCommands {
       String name = "disk " + request.path() + " of server " + request.server();
       if (!context.list.exists()) {
         return JobProgress.failed(
-            name
-                + " is its only one; add another with 'disks' in server.yaml (feature level "
-                + FeatureLevel.DISKS
-                + ")");
+            name + " is its only one; add another with 'disks' in server.yaml");
       }
       if (!context.list.expects(disk.path())) {
         return JobProgress.failed(name + " is not in use; remove it from 'disks' in server.yaml");

@@ -10,7 +10,6 @@ import io.distfs.server.cluster.FolderLayout;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.health.DiskStatus;
 import io.distfs.shared.inspect.Printable;
-import io.distfs.shared.message.FeatureLevel;
 import io.distfs.shared.metrics.Metrics;
 import io.distfs.shared.metrics.Timer;
 import io.distfs.shared.runtime.Scheduler;
@@ -28,7 +27,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
@@ -38,9 +36,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The disks of a server: those in its list, and new ones from its configuration. Thread-safe.
  *
- * <p>Until {@code disks} is set and its feature level enabled there is no list. {@code DATA/blocks}
- * is then the only disk: it is never taken out of service, and the server does not start without
- * it.
+ * <p>Until {@code disks} is set there is no list. {@code DATA/blocks} is then the only disk: it is
+ * never taken out of service, and the server does not start without it.
  */
 public final class Disks implements AutoCloseable {
   /** How often {@link #tick} is to be called. */
@@ -54,9 +51,6 @@ public final class Disks implements AutoCloseable {
   private final List<Disk> disks = new CopyOnWriteArrayList<>();
   private final CompletableFuture<Void> opened = new CompletableFuture<>();
 
-  @GuardedBy("lock")
-  private boolean toldOfLevel;
-
   /** Chooses the sizes of a block store. */
   @FunctionalInterface
   public interface Sizes {
@@ -69,7 +63,6 @@ public final class Disks implements AutoCloseable {
    * @param server the UUID of the data directory
    * @param guard admits disks by their progress marks
    * @param configured the current value of {@code disks}: absolute, normalized paths
-   * @param isEnabled whether the cluster has reached the feature level
    * @param directories opens block files, given their directory and record
    */
   public record Parts(
@@ -77,7 +70,6 @@ public final class Disks implements AutoCloseable {
       UUID server,
       RollbackGuard guard,
       Supplier<List<Path>> configured,
-      BooleanSupplier isEnabled,
       Sizes sizes,
       BiFunction<Path, Path, BlockFileDirectory> directories,
       Metrics metrics) {}
@@ -190,14 +182,7 @@ public final class Disks implements AutoCloseable {
   /** {@code DATA/blocks} stays a disk only if it holds blocks, or files that could not be read. */
   @GuardedBy("lock")
   private void createList(OpenDisk builtIn) {
-    if (!context.parts.isEnabled().getAsBoolean()) {
-      if (!toldOfLevel) {
-        LOG.info(
-            "'disks' takes effect at feature level {}: see 'distfs upgrade'", FeatureLevel.DISKS);
-      }
-      toldOfLevel = true;
-      return;
-    }
+
     boolean isUnused = builtIn.isEmpty() && builtIn.store().statistics().ioErrors() == 0;
     DiskList.Use use = isUnused ? DiskList.Use.DRAINING : DiskList.Use.ACTIVE;
     list.put(new DiskList.Entry(DiskContext.BUILT_IN.toString(), context.parts.server(), use, ""));

@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -49,11 +48,10 @@ public final class RollbackGuard {
   /**
    * How far the running server's metadata has got.
    *
-   * @param isEnabled whether the cluster has reached the feature level of marks
    * @param index an entry that is applied, and fsynced in this server's log
    * @param nextBlock the first block ID that is not granted
    */
-  public record Progress(BooleanSupplier isEnabled, LongSupplier index, LongSupplier nextBlock) {}
+  public record Progress(LongSupplier index, LongSupplier nextBlock) {}
 
   /**
    * Reads the marks of the disks that respond.
@@ -217,10 +215,10 @@ public final class RollbackGuard {
     return now != null && (mark == null || now.nextBlock().getAsLong() > mark.nextBlock());
   }
 
-  /** What is to replace a disk's mark; null if that is up to date, or marks are not enabled. */
+  /** What is to replace a disk's mark; null if that is up to date, or Raft has yet to start. */
   @Nullable ProgressMark successor(@Nullable ProgressMark mark) {
     Progress now = progress;
-    if (now == null || !now.isEnabled().getAsBoolean()) {
+    if (now == null) {
       return null;
     }
     long index = now.index().getAsLong();

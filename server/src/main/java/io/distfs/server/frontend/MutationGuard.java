@@ -2,14 +2,11 @@ package io.distfs.server.frontend;
 
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
-import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Command;
 import io.distfs.shared.message.FeatureLevel;
 import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Mutation;
-import io.distfs.shared.setting.Setting;
-import java.util.List;
 
 /**
  * What the leader refuses before it reaches the log: commands no client may send. Everything else
@@ -19,8 +16,7 @@ final class MutationGuard {
   private MutationGuard() {}
 
   /**
-   * Refuses a command that is newer than the rules the log is applied by: some server may not know
-   * it yet.
+   * Refuses a command that 0.4.0 cannot decode, while a server may still run that version.
    *
    * @throws FsException EOPNOTSUPP
    */
@@ -63,37 +59,12 @@ final class MutationGuard {
   }
 
   private static int levelOf(Mutation mutation) {
-    return Math.max(Footprint.of(mutation).kind().level(), levelOfFields(mutation));
-  }
-
-  /** Older servers cannot decode these fields of mutations that they know. */
-  private static int levelOfFields(Mutation mutation) {
+    int ofKind = Footprint.of(mutation).kind().level();
     return switch (mutation) {
       case Mutation.WriteData write when write.replaces() != null -> FeatureLevel.SAFE_DEFAULTS;
-      case Mutation.WriteData write -> levelOf(write.blocks());
-      case Mutation.AppendData append -> levelOf(append.blocks());
-      case Mutation.RelocateData move -> levelOf(move.blocks());
-      case Mutation.Unlink unlink when unlink.run() != 0 -> FeatureLevel.RESILIENCE;
-      case Mutation.RemoveDirectory remove when remove.run() != 0 -> FeatureLevel.RESILIENCE;
-      case Mutation.TakeSnapshot take when !take.unflushed().isEmpty() -> FeatureLevel.SCALE;
-      case Mutation.ChangeSettings change
-          when change.values().keySet().stream().anyMatch(Setting::isOfBackups) ->
-          FeatureLevel.SCALE;
-      case Mutation.ChangeSettings change
-          when change.values().keySet().stream().anyMatch(Setting::isSoft) ->
-          FeatureLevel.RESILIENCE;
       case Mutation.Together all ->
-          all.parts().stream()
-              .mapToInt(part -> levelOf(part.mutation()))
-              .max()
-              .orElse(FeatureLevel.FIRST);
-      default -> FeatureLevel.FIRST;
+          all.parts().stream().mapToInt(part -> levelOf(part.mutation())).reduce(ofKind, Math::max);
+      default -> ofKind;
     };
-  }
-
-  private static int levelOf(List<BlockInfo> blocks) {
-    return blocks.isEmpty() || blocks.stream().allMatch(block -> block.encoding().isPlain())
-        ? FeatureLevel.FIRST
-        : FeatureLevel.DATA_SERVICES;
   }
 }

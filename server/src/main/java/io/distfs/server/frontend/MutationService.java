@@ -15,7 +15,6 @@ import io.distfs.server.space.SpaceAdmission;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.key.KeyId;
 import io.distfs.shared.message.Command;
-import io.distfs.shared.message.FeatureLevel;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.route.Call;
@@ -101,7 +100,7 @@ public final class MutationService {
   private Mutation asLogged(Command command, Request request) {
     Mutation permitted =
         request.isReadOnly()
-            ? ReadOnlyGuard.asLogged(command.mutation(), state.level(), space::isShort)
+            ? ReadOnlyGuard.asLogged(command.mutation(), space::isShort)
             : command.mutation();
     if (permitted instanceof Mutation.ReadOnly || permitted instanceof Mutation.Denied) {
       scopes.denials().count(request.kind());
@@ -109,15 +108,11 @@ public final class MutationService {
     Mutation mutation = space.admit(scopes.admit(request, command, permitted));
     KeyId key = request.key();
     return switch (mutation) {
-      case Mutation.OpenSession open
-          when key != null && state.level() >= FeatureLevel.READ_ONLY_KEYS ->
-          new Mutation.OpenBoundSession(open, key);
+      case Mutation.OpenSession open when key != null -> new Mutation.OpenBoundSession(open, key);
       case Mutation.SetLock set when key != null && request.isReadOnly() ->
           locks.withinLimits(command.session(), key, set);
       case Mutation.GrantInodes grant -> withinGrants(command.session(), grant);
-      // A mount does not know the level, and would take EOPNOTSUPP for the end of its leases.
-      case Mutation.Delegation _ when state.level() < FeatureLevel.LOCK_DELEGATION ->
-          new Mutation.NotYet();
+
       default -> mutation;
     };
   }

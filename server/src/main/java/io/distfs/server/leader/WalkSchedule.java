@@ -129,7 +129,7 @@ public final class WalkSchedule {
   public void advance(ByteString next, long nanos) {
     position = next;
     scanNanos += nanos;
-    Objects.requireNonNull(checkpoint).advance(context.state().level(), () -> encode(next));
+    Objects.requireNonNull(checkpoint).advance(() -> encode(next));
   }
 
   /** The walk has got to its end, by reading for so much longer. */

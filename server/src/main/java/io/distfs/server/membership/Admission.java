@@ -1,6 +1,5 @@
 package io.distfs.server.membership;
 
-import io.distfs.rules.row.Level;
 import io.distfs.rules.row.Members;
 import io.distfs.rules.row.ServerStates;
 import io.distfs.server.cluster.ReportBoard;
@@ -88,10 +87,7 @@ public final class Admission {
       call.redirect(parts.raft().leader());
       return;
     }
-    if (parts.state().level() < Level.MEMBERS) {
-      throw new FsException(
-          Errno.EOPNOTSUPP, "new server IDs need a higher feature level: run 'distfs upgrade'");
-    }
+
     call.replyLater(parts.rpc().greet(wish.address()).thenCompose(answer -> admit(wish, answer)));
   }
 
@@ -212,7 +208,6 @@ public final class Admission {
             state.members(),
             states,
             group,
-            state.level(),
             contacts(heard, greeted, appliedIndex));
     if (planner.joiningLearners().findAny().isPresent()) {
       parts.voters().retainLog(true);

@@ -1,6 +1,5 @@
 package io.distfs.server.membership;
 
-import io.distfs.rules.row.Level;
 import io.distfs.shared.message.Introduction;
 import io.distfs.shared.message.Introduction.Log;
 import io.distfs.shared.transport.Greeting;
@@ -33,18 +32,8 @@ enum Beginning {
    * @param others what each other server has answered, if it has
    */
   static Beginning next(boolean agreed, Collection<Optional<Greeting>> others) {
-    List<Greeting> answers = others.stream().flatMap(Optional::stream).toList();
     List<Introduction> known =
-        answers.stream()
-            .flatMap(answer -> Optional.ofNullable(answer.introduction()).stream())
-            .toList();
-    // Programs and rules from before numbers could be given anew: there is only the old one.
-    boolean givesNoNumbers =
-        known.size() < answers.size()
-            || known.stream().anyMatch(one -> has(one, Log.BEGUN) && one.level() < Level.MEMBERS);
-    if (givesNoNumbers) {
-      return VOTE;
-    }
+        others.stream().flatMap(answer -> answer.map(Greeting::introduction).stream()).toList();
     if (known.stream().anyMatch(one -> has(one, Log.BEGUN))) {
       return agreed ? VOTE : REPLACE;
     }

@@ -3,7 +3,6 @@ package io.distfs.server.membership;
 import io.distfs.server.cluster.DataFolder;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.cluster.ServerInfo;
-import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.ClusterState;
@@ -85,14 +84,7 @@ public final class FirstContact implements AutoCloseable {
   /** As a server that has not heard of a leader, and whose blocks are away. */
   private static Map<MessageKind, RequestHandler> handlers(ClusterState state) {
     Map<MessageKind, RequestHandler> handlers =
-        Routes.refusingAll(
-            (kind, responder) -> {
-              if (kind.route() == MessageKind.Route.LEADER) {
-                responder.redirect(null);
-              } else {
-                responder.fail(Errno.EHOSTDOWN, "this server is still starting");
-              }
-            });
+        Routes.unavailable(() -> "this server is still starting");
     Routes routes = new Routes();
     routes.serve(ClusterRpcs.CLUSTER, _ -> state);
     handlers.putAll(routes.networkHandlers());

@@ -7,7 +7,6 @@ import io.distfs.server.raft.RaftGroup;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.id.ServerId;
-import io.distfs.shared.message.FeatureLevel;
 import io.distfs.shared.message.MemberChange;
 import java.util.List;
 import java.util.Optional;
@@ -20,16 +19,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Orders the steps of {@link VoterPolicy}, {@link Departures} and {@link Membership}, and keeps
  * every other responsive server a learner. Pure.
- *
- * @param level the cluster's feature level
  */
 record GroupPlanner(
-    ClusterMap map,
-    Members members,
-    ServerStates states,
-    RaftGroup group,
-    int level,
-    Contacts contacts) {
+    ClusterMap map, Members members, ServerStates states, RaftGroup group, Contacts contacts) {
+
   /**
    * What the leader has heard from the servers.
    *
@@ -50,7 +43,7 @@ record GroupPlanner(
     VoterPolicy policy =
         new VoterPolicy(map, states, voters, contacts.responsive(), contacts.ready());
     List<Members.Waiting> toVote = contacts.answering().stream().filter(this::getsVote).toList();
-    return Optional.ofNullable(level >= FeatureLevel.LEARNERS ? policy.next(leader) : null)
+    return Optional.ofNullable(policy.next(leader))
         .or(
             () ->
                 Optional.ofNullable(Departures.next(states, voters, contacts.responsive(), leader)))
@@ -122,6 +115,6 @@ record GroupPlanner(
   }
 
   private boolean hasAllVoters() {
-    return level >= FeatureLevel.LEARNERS && group.voters().size() >= MemberChange.VOTERS_MAX;
+    return group.voters().size() >= MemberChange.VOTERS_MAX;
   }
 }

@@ -1,6 +1,5 @@
 package io.distfs.server.membership;
 
-import io.distfs.rules.row.Level;
 import io.distfs.rules.row.ServerState;
 import io.distfs.rules.row.ServerStates;
 import io.distfs.server.cluster.ReportBoard;
@@ -17,7 +16,6 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.ClusterState;
-import io.distfs.shared.message.FeatureLevel;
 import io.distfs.shared.message.HealingChange;
 import io.distfs.shared.message.Mutation;
 import java.time.Duration;
@@ -76,7 +74,7 @@ public final class ServerMonitor {
     parts.board().keepOnly(map);
     List<ClusterState.Member> reports = parts.board().members();
     clock.tick(map, reports, parts.nanoClock().getAsLong());
-    if (idle && parts.state().level() >= Level.SELF_HEALING) {
+    if (idle) {
       List<ServerPolicy.Observed> servers =
           map.servers().stream().map(info -> observe(info, states.of(info.id()), reports)).toList();
       proposed =
@@ -119,10 +117,9 @@ public final class ServerMonitor {
     Set<ServerId> ready =
         VoterPolicy.ready(map, state.members(), parts.board().members(), state.appliedIndex());
     return Departures.dropVotes(state.serverStates(), voters, responsive) != null
-        || (state.level() >= FeatureLevel.LEARNERS
-            && new VoterPolicy(map, state.serverStates(), voters, responsive, ready)
-                .restore()
-                .isPresent());
+        || new VoterPolicy(map, state.serverStates(), voters, responsive, ready)
+            .restore()
+            .isPresent();
   }
 
   private ServerPolicy.Observed observe(

@@ -4,6 +4,7 @@ import io.distfs.server.cluster.DataFolder;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.raft.RaftEngine;
 import io.distfs.server.raft.RaftGroup;
+import io.distfs.server.upgrade.CatchUp;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.error.Errno;
@@ -80,7 +81,7 @@ public final class Standing {
   }
 
   /** What this server says to who connects: also that another has the place of that one. */
-  public Reception.Introducer introducer(MetadataState state, String adminSocket) {
+  public Reception.Introducer introducer(MetadataState state, CatchUp catchUp, String adminSocket) {
     return new Reception.Introducer() {
       @Override
       public Introduction introduction(Identity peer) {
@@ -93,6 +94,11 @@ public final class Standing {
             copies.logEnd(),
             copies.logEnd(peer.server()),
             incarnation);
+      }
+
+      @Override
+      public int protocolVersionFor(Identity peer) {
+        return catchUp.protocolVersionFor(peer);
       }
 
       @Override

@@ -9,7 +9,6 @@ import io.distfs.shared.message.AwaitLock;
 import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.HeldLock;
 import io.distfs.shared.message.Mutation;
-import io.distfs.shared.message.MutationKind;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.message.Result;
@@ -28,7 +27,7 @@ public final class ReadOnlyGuard {
   private ReadOnlyGuard() {}
 
   /** What goes into the log. The mutation's kind decides, except in the cases here. */
-  public static Mutation asLogged(Mutation mutation, int level, BooleanSupplier isSpaceShort) {
+  public static Mutation asLogged(Mutation mutation, BooleanSupplier isSpaceShort) {
     return switch (mutation) {
       case Mutation.SetLock set when set.lock().mode() != FileLock.Mode.EXCLUSIVE -> set;
       // Clients retry it until it succeeds, but its kind also has commands that must be refused.
@@ -38,7 +37,7 @@ public final class ReadOnlyGuard {
             case ALLOW -> withinSpace(mutation, isSpaceShort);
             case IGNORE -> NO_OP;
             case DENY ->
-                level >= MutationKind.DENIAL.level() && Mutation.Denied.takes(mutation)
+                Mutation.Denied.takes(mutation)
                     ? new Mutation.Denied(Errno.EROFS, mutation)
                     : REFUSAL;
           };

@@ -8,7 +8,6 @@ import io.distfs.shared.health.Observations;
 import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.ClusterState;
-import io.distfs.shared.message.FeatureLevel;
 import io.distfs.shared.runtime.Futures;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.MonitoringRpcs;
@@ -75,7 +74,7 @@ public final class EventService {
     EventDetector.Round round = round(sample);
     fetch(state, round.polled()); // first, or a new leader would repeat what the last one recorded
     log.merge(detector.detect(round, log.events()));
-    if (log.digest() != savedDigest && state.local().level() >= FeatureLevel.RESILIENCE) {
+    if (log.digest() != savedDigest) {
       savedDigest = log.digest();
       EventFile.save(parts.file(), parts.cluster(), log.events());
     }

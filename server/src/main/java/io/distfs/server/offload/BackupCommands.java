@@ -1,7 +1,6 @@
 package io.distfs.server.offload;
 
 import io.distfs.rules.row.BackupTable;
-import io.distfs.rules.row.Level;
 import io.distfs.rules.row.StoredSettings;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -30,12 +29,7 @@ public record BackupCommands(StoreContext context, Optional<BackupAgent> agent) 
   private static final int NAMED_MAX = 3;
 
   String schedule(StoreRequest.Schedule request) {
-    if (context.cluster().state().level() < Level.SCALE) {
-      throw new FsException(
-          Errno.EOPNOTSUPP,
-          "scheduled backups need feature level %d; upgrade all servers, then run 'distfs upgrade --now'"
-              .formatted(Level.SCALE));
-    }
+
     if (StorageClass.find(request.values().getOrDefault(Setting.BACKUP, Setting.OFF))
         instanceof StorageClass.InStore store) {
       requireUsable(store);

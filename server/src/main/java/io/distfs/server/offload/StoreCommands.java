@@ -1,6 +1,5 @@
 package io.distfs.server.offload;
 
-import io.distfs.rules.row.Level;
 import io.distfs.rules.row.StorageTable;
 import io.distfs.rules.row.StoreRecord;
 import io.distfs.rules.row.StoreTable;
@@ -109,12 +108,7 @@ public record StoreCommands(
   /** Returns warnings, a sentence each. */
   private String put(Store store) {
     store.validate();
-    if ((store.access().hasTenant() || store.access().isExtended())
-        && context.cluster().state().level() < Level.SCALE) {
-      throw new FsException(
-          Errno.EINVAL,
-          "earlier versions reject a bucket of a tenant, temporary credentials, and the options for reading only, a proxy, limits and a storage class; upgrade all servers, then run 'distfs upgrade --now'");
-    }
+
     boolean isUnused = false;
     String warnings =
         store.access().credentials().isTemporary()

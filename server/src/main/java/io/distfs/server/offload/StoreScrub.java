@@ -2,7 +2,6 @@ package io.distfs.server.offload;
 
 import io.distfs.rules.query.StoredExtents;
 import io.distfs.rules.row.BlockRow;
-import io.distfs.rules.row.Level;
 import io.distfs.rules.row.StorageTable;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.BlockInfo;
@@ -44,7 +43,6 @@ final class StoreScrub {
   private final AtomicLong bytesLeft = new AtomicLong();
   private final AtomicLong relinked = new AtomicLong();
   private final Set<BlockId> lost = ConcurrentHashMap.newKeySet();
-  private boolean relinks;
 
   /** With {@code reads} every frame is authenticated. */
   StoreScrub(StoreContext context, StorageClass.InStore store, boolean reads) {
@@ -96,7 +94,7 @@ final class StoreScrub {
       context.cluster().requireActive();
       undeleted.set(e.detail());
     }
-    relinks = context.cluster().state().level() >= Level.SCALE;
+
     compare(
         leaks -> {
           Map<ObjectId, FsException> failed = context.delete(store, leaks, "leaked");
@@ -169,9 +167,7 @@ final class StoreScrub {
         .forEach(
             this::checkAll,
             listed -> {
-              if (relinks) {
-                relink(listed);
-              }
+              relink(listed);
               onLeaks.accept(leaksAmong(listed));
             });
     bytesLeft.set(0);

@@ -1,6 +1,5 @@
 package io.distfs.server.rebuild;
 
-import io.distfs.rules.row.Level;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.metadata.SystemCommands;
 import io.distfs.server.raft.RaftMember;
@@ -28,11 +27,7 @@ public record FreshSnapshots(RaftMember raft, MetadataState state, SystemCommand
    * @throws FsException if this server does not lead, or has no quorum
    */
   void commitEntry() {
-    if (state.level() < Level.JOINING) {
-      throw new FsException(
-          Errno.EOPNOTSUPP,
-          "this needs feature level " + Level.JOINING + ": run 'distfs upgrade --now'");
-    }
+
     await(
         commands.propose(new Mutation.Members(new MemberChange.NoteLogs(List.of()))), COMMIT_LIMIT);
   }

@@ -4,8 +4,6 @@ import io.distfs.rules.row.BlockRow;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.HealingChange;
-import io.distfs.shared.message.Mutation;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -31,15 +29,5 @@ record Action(Priority priority, BlockRow row, List<ServerId> targets, List<Serv
 
   HealingChange.ReplicaUpdate update() {
     return new HealingChange.ReplicaUpdate(block(), row.version(), targets, dropped);
-  }
-
-  /**
-   * The same for a cluster below the feature level of self-healing, where replicas are only added.
-   */
-  Mutation.Placement placement() {
-    List<ServerId> after = new ArrayList<>(row.info().servers());
-    after.removeAll(dropped);
-    after.addAll(added());
-    return new Mutation.Placement(block(), row.info().servers(), after);
   }
 }

@@ -17,7 +17,6 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -56,12 +55,8 @@ final class Dispatcher {
   private long rebalancedBytes;
   private int rotation;
 
-  /**
-   * An action in flight.
-   *
-   * @param versioned whether rows had versions when it was planned
-   */
-  private record Flight(Action action, Hints hints, boolean versioned, long begunNanos) {}
+  /** An action in flight. */
+  private record Flight(Action action, Hints hints, long begunNanos) {}
 
   /** A flight whose entry was applied, or that failed with an error. */
   private record Ended(Flight flight, @Nullable Throwable error) {}
@@ -102,9 +97,9 @@ final class Dispatcher {
         }
         Action action = plan(next.getKey(), next.getValue(), state, cluster);
         if (action != null && orders.admits(action, cluster)) {
-          boolean versioned = cluster.mode() != Topology.Mode.ADD_ONLY;
+
           begin(
-              new Flight(action, next.getValue(), versioned, ports.nanoClock().getAsLong()),
+              new Flight(action, next.getValue(), ports.nanoClock().getAsLong()),
               state,
               cluster,
               unthrottled);
@@ -166,21 +161,19 @@ final class Dispatcher {
   /** Proposes the row changes of all actions that their targets have confirmed. */
   void commit() {
     while (!confirmed.isEmpty()) {
-      Stream.generate(confirmed::poll)
-          .limit(HealingChange.UpdateReplicas.ROWS_MAX)
-          .takeWhile(Objects::nonNull)
-          .collect(Collectors.groupingBy(Flight::versioned))
-          .forEach(this::propose);
+      propose(
+          Stream.generate(confirmed::poll)
+              .limit(HealingChange.UpdateReplicas.ROWS_MAX)
+              .takeWhile(Objects::nonNull)
+              .toList());
     }
   }
 
-  private void propose(boolean versioned, List<Flight> flights) {
-    Stream<Action> actions = flights.stream().map(Flight::action);
+  private void propose(List<Flight> flights) {
     Mutation command =
-        versioned
-            ? new Mutation.Heal(
-                new HealingChange.UpdateReplicas(actions.map(Action::update).toList()))
-            : new Mutation.PlaceBlocks(actions.map(Action::placement).toList());
+        new Mutation.Heal(
+            new HealingChange.UpdateReplicas(
+                flights.stream().map(Flight::action).map(Action::update).toList()));
     var _ =
         ports
             .log()

@@ -2,7 +2,6 @@ package io.distfs.server.repair;
 
 import io.distfs.rules.query.StateFacts;
 import io.distfs.rules.row.BlockRow;
-import io.distfs.rules.row.Level;
 import io.distfs.rules.row.MetaStore;
 import io.distfs.server.disk.DiskArray;
 import io.distfs.shared.id.BlockId;
@@ -118,8 +117,7 @@ public final class Inventory {
     boolean ended = false;
     MetaStore.Snapshot view = state.get();
     try (RepairSnapshot snapshot = RepairSnapshot.of(view)) {
-      if (snapshot.appliedIndex() < leaderIndex.getAsLong()
-          || snapshot.level() < Level.PLACE_BLOCKS) {
+      if (snapshot.appliedIndex() < leaderIndex.getAsLong()) {
         return false;
       }
       if (late == null) {

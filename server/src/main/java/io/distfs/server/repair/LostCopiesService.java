@@ -2,14 +2,12 @@ package io.distfs.server.repair;
 
 import io.distfs.rules.query.StateFacts;
 import io.distfs.rules.row.BlockRow;
-import io.distfs.rules.row.Level;
 import io.distfs.rules.row.MetaStore;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.metadata.SystemCommands;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.BlockInfo;
-import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.HealingChange;
 import io.distfs.shared.message.LostCopies;
 import io.distfs.shared.message.Mutation;
@@ -67,26 +65,19 @@ public final class LostCopiesService {
   /** {@code UPLOADS_MOVED}. */
   public void moved(HealingChange.MoveUploads move, Call<Empty> call) {
     call.request().requireFrom(move.from());
-    if (state.level() < Level.SCALE) {
-      throw new FsException(Errno.EOPNOTSUPP, "the cluster is at level " + state.level());
-    }
+
     call.replyLater(commit(new Mutation.Heal(move)));
   }
 
   private CompletableFuture<Empty> record(LostCopies lost, List<BlockRow> rows) {
-    if (state.level() < Level.PLACE_BLOCKS) {
-      throw new FsException(Errno.EOPNOTSUPP, "the cluster is at level " + state.level());
-    }
 
     if (rows.isEmpty()) {
       return CompletableFuture.completedFuture(Empty.MESSAGE);
     }
     Mutation command =
-        state.level() < Level.SELF_HEALING
-            ? unlist(rows, lost.server())
-            : new Mutation.Heal(
-                new HealingChange.MarkBad(
-                    new LostCopies(lost.server(), rows.stream().map(BlockRow::block).toList())));
+        new Mutation.Heal(
+            new HealingChange.MarkBad(
+                new LostCopies(lost.server(), rows.stream().map(BlockRow::block).toList())));
     return commit(command);
   }
 
@@ -96,8 +87,7 @@ public final class LostCopiesService {
         .thenApply(
             outcome -> {
               if (outcome.errno() != Errno.OK) {
-                throw new FsException(
-                    outcome.errno(), "the feature level or the map has just changed; try again");
+                throw new FsException(outcome.errno(), "the map has just changed; try again");
               }
               return Empty.MESSAGE;
             });
@@ -114,23 +104,5 @@ public final class LostCopiesService {
           .filter(row -> row.isIntactOn(lost.server()))
           .toList();
     }
-  }
-
-  /**
-   * Before rows can mark a replica as bad, it is taken out, unless it is the last: it may turn up
-   * again.
-   */
-  private static Mutation unlist(List<BlockRow> rows, ServerId server) {
-    return new Mutation.PlaceBlocks(
-        rows.stream()
-            .map(BlockRow::info)
-            .filter(info -> info.servers().size() > 1)
-            .map(
-                info ->
-                    new Mutation.Placement(
-                        info.block(),
-                        info.servers(),
-                        info.servers().stream().filter(id -> !id.equals(server)).toList()))
-            .toList());
   }
 }

@@ -1,7 +1,6 @@
 package io.distfs.server.repair;
 
 import io.distfs.rules.query.StateFacts;
-import io.distfs.rules.row.Level;
 import io.distfs.rules.row.MetaStore;
 import io.distfs.rules.row.ServerState;
 import io.distfs.rules.row.ServerStates;
@@ -83,9 +82,8 @@ public final class Repair {
     woken.set(false);
     RepairLoop loop = loopIfLeading();
     // Until all have had the time to report to a new leader, healthy servers would look silent.
-    if (loop != null
-        && parts.state().level() >= Level.PLACE_BLOCKS
-        && parts.board().isComplete(parts.state().clusterMap())) {
+    if (loop != null && parts.board().isComplete(parts.state().clusterMap())) {
+
       loop.step();
     }
   }
@@ -207,7 +205,7 @@ public final class Repair {
           together.parts().forEach(part -> note(part.mutation(), loop));
       case Mutation.Heal(HealingChange.MarkBad(LostCopies bad)) ->
           bad.blocks().forEach(loop::noteChanged);
-      case Mutation.Storage(StoreChange.Mark _), Mutation.PlaceBlocks _ -> loop.requestScan();
+      case Mutation.Storage(StoreChange.Mark _) -> loop.requestScan();
       default -> {}
     }
   }

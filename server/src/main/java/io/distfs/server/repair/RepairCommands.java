@@ -1,6 +1,5 @@
 package io.distfs.server.repair;
 
-import io.distfs.rules.row.Level;
 import io.distfs.rules.row.MetaStore;
 import io.distfs.rules.row.StorageTable;
 import io.distfs.server.maintenance.Job;
@@ -45,7 +44,7 @@ public final class RepairCommands {
 
   /** {@code distfs heal}. */
   public Job heal() {
-    requireEnabled();
+
     return new RepairJob(repair, false, this::healProgress);
   }
 
@@ -58,14 +57,14 @@ public final class RepairCommands {
 
   /** {@code distfs rebalance}. */
   public Job rebalance() {
-    requireEnabled();
+
     long movedBefore = progress().rebalancedBytes();
     return new RepairJob(repair, true, verdicts -> verdicts.rebalance(movedBefore));
   }
 
   /** {@code distfs servers drain}. */
   public Job drain(ServerId server) {
-    requireEnabled();
+
     DepartureChecks checks = checks(server);
     if (!checks.node().state().draining()) {
       checks.requireDrainable();
@@ -87,7 +86,7 @@ public final class RepairCommands {
 
   /** {@code SERVER_ADMIN}: the response to a {@link ServerRequest}. */
   public Optional<ServerRequest.DrainEstimate> serve(ServerRequest request) {
-    requireEnabled();
+
     DepartureChecks checks = checks(request.server());
     switch (request) {
       case ServerRequest.EstimateDrain _ -> {
@@ -146,16 +145,6 @@ public final class RepairCommands {
           Errno.EAGAIN, "the leader is waiting for the servers' reports; try again");
     }
     return progress;
-  }
-
-  private void requireEnabled() {
-    if (parts.state().level() < Level.SELF_HEALING) {
-      throw new FsException(
-          Errno.EOPNOTSUPP,
-          "this command needs feature level "
-              + Level.SELF_HEALING
-              + "; upgrade all servers, then run 'distfs upgrade --now'");
-    }
   }
 
   /** Every change may be repeated, so the command retries one whose fate is unknown. */

@@ -1,7 +1,6 @@
 package io.distfs.server.repair;
 
 import io.distfs.rules.row.BlockRow;
-import io.distfs.rules.row.Level;
 import io.distfs.rules.row.ServerStates;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.id.BlockId;
@@ -161,9 +160,7 @@ final class RepairLoop {
             .toList();
     RepairProgress sameMap = progress(map.epoch());
     Ring ring = sameMap == null ? Ring.of(map) : sameMap.cluster().ring();
-    if (state.level() < Level.SELF_HEALING) {
-      return new Topology(map, ring, nodes, Topology.Mode.ADD_ONLY);
-    }
+
     Topology normal = new Topology(map, ring, nodes, Topology.Mode.NORMAL);
     return needsBalancing(normal)
         ? new Topology(map, ring, nodes, Topology.Mode.BALANCING)

@@ -70,9 +70,7 @@ final class RepairPlanner {
     if (good.size() < wanted) {
       return heal();
     }
-    if (cluster.mode() == Topology.Mode.ADD_ONLY) {
-      return Optional.empty();
-    }
+
     List<Node> staying = new ArrayList<>(good);
     staying.removeIf(node -> node.state().draining());
     if (staying.size() < wanted) {

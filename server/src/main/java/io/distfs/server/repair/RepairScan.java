@@ -79,7 +79,7 @@ final class RepairScan {
         backlog.rewind();
       }
       if (cause == Cause.EVENT) { // or its own log entries would cause the next pass
-        checkpoint.advance(state.level(), () -> ScanPosition.encode(walk.position()));
+        checkpoint.advance(() -> ScanPosition.encode(walk.position()));
       }
       return false;
     }

@@ -2,7 +2,6 @@ package io.distfs.server.repair;
 
 import io.distfs.rules.query.StateFacts;
 import io.distfs.rules.row.BlockRow;
-import io.distfs.rules.row.Level;
 import io.distfs.rules.row.MetaStore;
 import io.distfs.rules.row.ServerStates;
 import io.distfs.rules.row.WalkRecord;
@@ -16,8 +15,6 @@ import org.jspecify.annotations.Nullable;
 /** What repair reads of the replicated state, all as of one log entry. See {@link StateFacts}. */
 interface RepairSnapshot extends AutoCloseable {
   long appliedIndex();
-
-  long level();
 
   ClusterMap map();
 
@@ -41,11 +38,6 @@ interface RepairSnapshot extends AutoCloseable {
       @Override
       public long appliedIndex() {
         return facts.appliedIndex();
-      }
-
-      @Override
-      public long level() {
-        return Level.of(snapshot);
       }
 
       @Override

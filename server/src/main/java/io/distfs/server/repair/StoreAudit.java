@@ -1,7 +1,6 @@
 package io.distfs.server.repair;
 
 import io.distfs.rules.query.StateFacts;
-import io.distfs.rules.row.Level;
 import io.distfs.rules.row.MetaStore;
 import io.distfs.server.disk.DiskArray;
 import io.distfs.server.metadata.MetadataState;
@@ -172,7 +171,7 @@ public final class StoreAudit {
     long began = nanos();
     try (RepairSnapshot state = RepairSnapshot.of(parts.state().snapshot())) {
       UnlistedBlocks.Found found = search.check(state);
-      if (inputs.caughtUp() && state.level() >= Level.SELF_HEALING) {
+      if (inputs.caughtUp()) {
         uncommitted = found.uncommitted();
         // An uncommitted block turns into garbage when its grant ends, which nothing announces.
         isUnsettled = !uncommitted.isEmpty() || !found.strays().isEmpty();

@@ -28,8 +28,7 @@ record Topology(ClusterMap map, Ring ring, List<Node> nodes, Mode mode) {
 
   /** Which actions are planned. */
   enum Mode {
-    /** Below the feature level of self-healing. */
-    ADD_ONLY,
+
     /** All but moves that even out fill levels. */
     NORMAL,
     /** All. */

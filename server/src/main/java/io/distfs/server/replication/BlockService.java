@@ -36,7 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiPredicate;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
@@ -77,7 +77,7 @@ public final class BlockService {
   private final ReadQueues queues;
   private volatile long askedNanos;
   private volatile BooleanSupplier draining = () -> false;
-  private volatile BiPredicate<BlockRead, Call<BlockRead.Reply>> gateway = (_, _) -> false;
+  private volatile @Nullable BiConsumer<BlockRead, Call<BlockRead.Reply>> gateway;
 
   /** What the service works with. */
   public record Parts(
@@ -105,11 +105,8 @@ public final class BlockService {
     draining = isDraining;
   }
 
-  /**
-   * Offers it the reads of clients for blocks that are not here. It returns whether it will
-   * respond.
-   */
-  public void readMovedBy(BiPredicate<BlockRead, Call<BlockRead.Reply>> reader) {
+  /** Hands it the reads of clients for blocks that are not here. */
+  public void readMovedBy(BiConsumer<BlockRead, Call<BlockRead.Reply>> reader) {
     gateway = reader;
   }
 
@@ -281,9 +278,9 @@ public final class BlockService {
   }
 
   private void queueRead(BlockRead wanted, Call<BlockRead.Reply> call) {
-    if (!call.request().fromServer()
-        && !store.contains(wanted.block())
-        && gateway.test(wanted, call)) {
+    var moved = gateway;
+    if (moved != null && !call.request().fromServer() && !store.contains(wanted.block())) {
+      moved.accept(wanted, call);
       return;
     }
     ReadQueues.Ticket ticket = queues.ticket(call.responder());

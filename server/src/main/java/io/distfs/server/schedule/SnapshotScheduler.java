@@ -17,7 +17,6 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.maintenance.Activity;
 import io.distfs.shared.message.AwaitedMount;
 import io.distfs.shared.message.Command;
-import io.distfs.shared.message.FeatureLevel;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.setting.Setting;
 import io.distfs.shared.setting.SettingsOwner;
@@ -130,7 +129,7 @@ public final class SnapshotScheduler implements Task {
             LOG.info(
                 "scheduled snapshots may lack the latest changes of unresponsive session {}",
                 mount.session()));
-    return state.level() >= FeatureLevel.SCALE ? unflushed : List.of();
+    return unflushed;
   }
 
   private void prune(InodeId directory, Instant now) {

@@ -1,6 +1,5 @@
 package io.distfs.server.security;
 
-import io.distfs.rules.row.Level;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.metadata.SystemCommands;
 import io.distfs.server.raft.RaftEngine;
@@ -11,10 +10,8 @@ import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.AccessChange;
 import io.distfs.shared.message.EnrolReply;
-import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.MemberChange;
 import io.distfs.shared.message.Mutation;
-import io.distfs.shared.message.MutationKind;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.runtime.Futures;
 import io.distfs.shared.transport.MessageKind;
@@ -49,22 +46,12 @@ public record AccessParts(
    * @return what became of it, as of {@link SystemCommands#propose}
    */
   CompletableFuture<Outcome> propose(AccessChange change) {
-    Mutation mutation = new Mutation.Access(change);
-    MutationKind kind = Footprint.of(mutation).kind();
-    if (state.level() < kind.level()) {
-      throw new FsException(
-          Errno.EOPNOTSUPP,
-          kind.label() + " need a higher feature level: run 'distfs upgrade --now'");
-    }
-    return commands.propose(mutation);
+    return commands.propose(new Mutation.Access(change));
   }
 
   /** As {@link #propose(AccessChange)}. */
   CompletableFuture<Outcome> propose(MemberChange change) {
-    if (state.level() < Level.JOINING) {
-      throw new FsException(
-          Errno.EOPNOTSUPP, "this needs a higher feature level: run 'distfs upgrade --now'");
-    }
+
     return commands.propose(new Mutation.Members(change));
   }
 

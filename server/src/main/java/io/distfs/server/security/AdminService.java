@@ -3,7 +3,6 @@ package io.distfs.server.security;
 import io.distfs.rules.audit.AuditReader;
 import io.distfs.rules.query.AccessReader;
 import io.distfs.rules.query.PathReader;
-import io.distfs.rules.row.Level;
 import io.distfs.rules.row.MetaStore;
 import io.distfs.rules.row.TokenRow;
 import io.distfs.shared.error.Errno;
@@ -88,10 +87,7 @@ public final class AdminService {
   }
 
   private AccessChange mountKey(AdminRequest.AddMount add, ServerId origin) {
-    String machine = MachineName.tidy(add.machine());
-    return parts.state().level() < Level.SPONSORED_KEYS
-        ? new AccessChange.AddMount(add.key(), machine)
-        : new AccessChange.SponsorMount(add.key(), machine, origin);
+    return new AccessChange.SponsorMount(add.key(), MachineName.tidy(add.machine()), origin);
   }
 
   private CompletableFuture<AdminAnswer> read(Function<AccessReader, AdminAnswer> question) {
@@ -100,14 +96,8 @@ public final class AdminService {
     }
   }
 
-  /** An empty page would claim that nothing has happened. */
   private AdminAnswer audit(long after) {
-    if (parts.state().level() < Level.SCALE) {
-      throw new FsException(
-          Errno.EOPNOTSUPP,
-          "the audit log needs feature level %d; upgrade all servers, then run 'distfs upgrade --now'"
-              .formatted(Level.SCALE));
-    }
+
     try (MetaStore.Snapshot snapshot = parts.state().snapshot()) {
       return AuditReader.page(snapshot, after, parts.clock().get());
     }

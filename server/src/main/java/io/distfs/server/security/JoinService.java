@@ -9,7 +9,6 @@ import io.distfs.shared.id.ServerId;
 import io.distfs.shared.key.KeyId;
 import io.distfs.shared.key.Token;
 import io.distfs.shared.message.EnrolReply;
-import io.distfs.shared.message.FeatureLevel;
 import io.distfs.shared.message.Introduction;
 import io.distfs.shared.message.KeyedServer;
 import io.distfs.shared.message.MemberChange;
@@ -135,9 +134,7 @@ public final class JoinService {
 
   /** The UUID of the server whose disks a folder may adopt, also if it repeats its join. */
   private @Nullable UUID predecessor(UUID folder, @Nullable ServerId replaced) {
-    if (parts.state().level() < FeatureLevel.RESILIENCE) {
-      return null;
-    }
+
     ServerId id =
         parts.state().members().waiting().stream()
             .filter(each -> each.server().uuid().equals(folder))
@@ -223,13 +220,11 @@ public final class JoinService {
             });
   }
 
-  private static FsException tooManyServers(int level) {
+  private static FsException tooManyServers() {
     return new FsException(
         Errno.EMLINK,
-        "there are %d servers, which is the maximum%s; '--replace N' replaces one"
-            .formatted(
-                MemberChange.serversMax(level),
-                level < FeatureLevel.LEARNERS ? " until 'distfs upgrade' has run" : ""));
+        "there are %d servers, which is the maximum; '--replace N' replaces one"
+            .formatted(MemberChange.SERVERS_WITH_LEARNERS_MAX));
   }
 
   private static MemberChange change(Newcomer newcomer) {
@@ -258,7 +253,7 @@ public final class JoinService {
       case ENODEV ->
           throw new FsException(
               Errno.ENODEV, "there is no server " + replaces + ": 'distfs servers' lists them");
-      case EMLINK -> throw tooManyServers(parts.state().level());
+      case EMLINK -> throw tooManyServers();
       case EEXIST ->
           throw new FsException(
               Errno.EEXIST, "this server's key was removed, or belongs to another machine");

@@ -1,6 +1,5 @@
 package io.distfs.server.security;
 
-import io.distfs.rules.row.Level;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -90,9 +89,7 @@ public final class OwnEndorsements implements Runnable {
 
   /** The first ones matter: a server that does not know this one has left before it joined. */
   private void collect() {
-    if (parts.state().level() < Level.RESILIENCE) {
-      return;
-    }
+
     int before = byIssuer.size();
     for (KeyedServer peer : parts.keys().servers()) {
       HostPort address = parts.whereabouts().address(peer.server());

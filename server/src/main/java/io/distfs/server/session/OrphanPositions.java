@@ -7,7 +7,6 @@ import io.distfs.server.metadata.MetadataContext;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.metadata.SystemCommands;
 import io.distfs.shared.id.SessionId;
-import io.distfs.shared.message.FeatureLevel;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.OrphanPage;
 import java.util.List;
@@ -52,9 +51,7 @@ public final class OrphanPositions {
    * reports, which also clears the mark of a stale session.
    */
   @Nullable OrphanPage exchange(SessionState session, long position, StateFacts facts) {
-    if (state.level() < FeatureLevel.SCALE
-        || session.staleSince() != null
-        || position > facts.orphanSequence()) {
+    if (session.staleSince() != null || position > facts.orphanSequence()) {
       return null;
     }
     if (position > session.orphansReported()) {
@@ -70,7 +67,7 @@ public final class OrphanPositions {
 
   /** One round, about twice a second while orphans may be freed. */
   public void run() {
-    if (isProposing || !isLeader.getAsBoolean() || state.level() < FeatureLevel.SCALE) {
+    if (isProposing || !isLeader.getAsBoolean()) {
       return;
     }
     try (MetaStore.Snapshot snapshot = state.snapshot()) {

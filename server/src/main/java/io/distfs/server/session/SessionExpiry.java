@@ -2,7 +2,6 @@ package io.distfs.server.session;
 
 import io.distfs.rules.query.LockReader;
 import io.distfs.rules.query.StateFacts;
-import io.distfs.rules.row.Level;
 import io.distfs.rules.row.MetaStore;
 import io.distfs.rules.row.SessionIdentity;
 import io.distfs.rules.row.SessionTerm;
@@ -160,20 +159,19 @@ public final class SessionExpiry {
             facts.takesLeases(session)
                 || facts.hasExpiredLeases(session)
                 || stale.containsKey(session);
-        if (!canResume || state.level() < Level.STALE_SESSIONS) {
+        if (!canResume) {
           end(session, "no keep-alive for " + TimeUnit.NANOSECONDS.toSeconds(timeoutNanos) + " s");
         } else if (!contended.contains(session) && !evicted.contains(session)) {
           markStale(session, timeoutNanos);
         }
       }
-      if (state.level() >= Level.SCALE) {
-        long silentNanosMin = Math.max(timeoutNanos / 2, lapseNanos);
-        alive.stream()
-            .filter(session -> watch.silentNanos(session, nowNanos) > silentNanosMin)
-            .filter(facts::takesLeases)
-            .forEach(session -> watch.beginLeaseExpiry(session, nowNanos, silentNanosMin));
-        watch.expiring().forEach(this::expireLeases);
-      }
+
+      long silentNanosMin = Math.max(timeoutNanos / 2, lapseNanos);
+      alive.stream()
+          .filter(session -> watch.silentNanos(session, nowNanos) > silentNanosMin)
+          .filter(facts::takesLeases)
+          .forEach(session -> watch.beginLeaseExpiry(session, nowNanos, silentNanosMin));
+      watch.expiring().forEach(this::expireLeases);
       // A stale mount may have been waiting for the servers to come back.
       if (!stale.isEmpty() && nowNanos - leadsSinceNanos > timeoutNanos) {
         StaleLimits.exceeded(stale, clock.get(), alive.size(), spaceIsShort.test(snapshot))

@@ -92,9 +92,12 @@ final class ScheduledTask {
     if (spec.scope() == TaskSpec.Scope.LEADER) {
       followTerm();
     }
-    return !isCancelled()
-        && runner.nanos() - resumeNanos >= 0
-        && (spec.level() == 0 || runner.level() >= spec.level());
+    boolean isEnabled =
+        switch (spec.scope()) {
+          case LEADER, EVERY_SERVER -> runner.isServing();
+          case FROM_START, UNTIL_CLOSED -> true;
+        };
+    return isEnabled && !isCancelled() && runner.nanos() - resumeNanos >= 0;
   }
 
   private void followTerm() {
@@ -118,7 +121,7 @@ final class ScheduledTask {
         || switch (spec.scope()) {
           case LEADER ->
               runner.isStopping() || term == TaskRunner.NOT_LEADING || term != runner.leadingTerm();
-          case EVERY_SERVER -> runner.isStopping();
+          case EVERY_SERVER, FROM_START -> runner.isStopping();
           case UNTIL_CLOSED -> false;
         };
   }

@@ -11,7 +11,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
-import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
@@ -31,7 +30,7 @@ public final class TaskRunner implements Cancellation {
   /** A server that nothing has woken for this long is idle. */
   static final Duration IDLE_AFTER = Duration.ofSeconds(10);
 
-  private final IntSupplier level;
+  private final BooleanSupplier isServing;
   private final Predicate<Throwable> hasOwnCode;
   private final LongSupplier nanoClock;
   private final List<ScheduledTask> tasks = new CopyOnWriteArrayList<>();
@@ -48,11 +47,12 @@ public final class TaskRunner implements Cancellation {
   /**
    * A runner without tasks, on a server that does not lead.
    *
-   * @param level the cluster's feature level
+   * @param isServing false while the server catches up with an old cluster, when most tasks wait
    * @param hasOwnCode whether another health code reports a failure; see also {@link Failures}
    */
-  public TaskRunner(IntSupplier level, Predicate<Throwable> hasOwnCode, LongSupplier nanoClock) {
-    this.level = level;
+  public TaskRunner(
+      BooleanSupplier isServing, Predicate<Throwable> hasOwnCode, LongSupplier nanoClock) {
+    this.isServing = isServing;
     this.hasOwnCode = hasOwnCode;
     this.nanoClock = nanoClock;
     this.wokenNanos = nanoClock.getAsLong();
@@ -176,8 +176,8 @@ public final class TaskRunner implements Cancellation {
     return leadingTerm.getAsLong();
   }
 
-  int level() {
-    return level.getAsInt();
+  boolean isServing() {
+    return isServing.getAsBoolean();
   }
 
   long nanos() {

@@ -1,6 +1,5 @@
 package io.distfs.server.task;
 
-import io.distfs.rules.row.Level;
 import io.distfs.rules.row.WalkRecord;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.message.Mutation;
@@ -15,9 +14,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Stores the position of a leader's walk now and then, so that the next leader continues the pass.
- * A pass shorter than {@link #PERIOD} commits nothing, nor does any below {@link Level#SCALE}. No
- * method waits for the log: a lost command only makes the next leader repeat some work. Confined to
- * one thread and one term.
+ * A pass shorter than {@link #PERIOD} commits nothing. No method waits for the log: a lost command
+ * only makes the next leader repeat some work. Confined to one thread and one term.
  */
 public final class WalkCheckpoint {
   /** The most work that a change of leader repeats. */
@@ -53,12 +51,11 @@ public final class WalkCheckpoint {
   /**
    * Reports progress, after each page.
    *
-   * @param level the cluster's feature level
    * @param position all that is needed to continue, such as the next key and the sums so far
    */
-  public void advance(long level, Supplier<ByteString> position) {
+  public void advance(Supplier<ByteString> position) {
     long now = nanoClock.getAsLong();
-    if (level >= Level.SCALE && now - savedNanos >= PERIOD.toNanos() && inFlight.isDone()) {
+    if (now - savedNanos >= PERIOD.toNanos() && inFlight.isDone()) {
       savedNanos = now;
       isPositionStored = true;
       save(false, position.get());

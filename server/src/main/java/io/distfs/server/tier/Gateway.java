@@ -1,6 +1,5 @@
 package io.distfs.server.tier;
 
-import io.distfs.rules.row.Level;
 import io.distfs.server.replication.ReplicaReader;
 import io.distfs.shared.checksum.Crc32c;
 import io.distfs.shared.config.TimeSpan;
@@ -66,13 +65,10 @@ public final class Gateway {
     return bytes.sum();
   }
 
-  /** Takes over a read of a block that is not stored here, unless no block can have moved yet. */
-  public boolean take(BlockRead range, Call<BlockRead.Reply> call) {
-    if (rows.state().level() < Level.RESILIENCE) {
-      return false;
-    }
+  /** Takes over a read of a block that is not stored here. */
+  public void take(BlockRead range, Call<BlockRead.Reply> call) {
+
     new Read(range, call).begin();
-    return true;
   }
 
   private record Data(BlockRead.Reply header, Payload payload) {}

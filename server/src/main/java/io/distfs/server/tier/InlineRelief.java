@@ -71,7 +71,7 @@ public final class InlineRelief implements Task, FileWalk.Visitor {
     scanNanos += context.clock().nanos() - began;
     pass = hasMore ? current : null;
     if (hasMore) {
-      current.checkpoint.advance(context.cluster().state().level(), current.walk::position);
+      current.checkpoint.advance(current.walk::position);
     } else {
       current.checkpoint.complete(() -> ByteString.EMPTY);
     }

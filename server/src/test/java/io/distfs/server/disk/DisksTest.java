@@ -80,18 +80,16 @@ class DisksTest {
   }
 
   @Test
-  void nothingIsWrittenBelowTheFeatureLevelAndTheDataDirectoryStaysADiskUntilDrained()
-      throws IOException {
+  void dataDirectoryStaysADiskUntilDrained() throws IOException {
     Path builtIn = disks.data.resolve("blocks");
-    disks.enabled = false;
-    disks.configured = List.of(Files.createDirectory(one));
+
     disks.restart();
     disks.write(1, 5);
-    assertThat(one).isEmptyDirectory();
+
     assertThat(disks.data.resolve("disks.json")).doesNotExist();
     assertThat(disks.command(DRAIN, builtIn).detail()).contains("only one");
 
-    disks.enabled = true;
+    disks.configured = List.of(Files.createDirectory(one));
     disks.awaitState(one, "ok");
     assertThat(disks.blocksOn(builtIn)).isEqualTo(5);
     drain(builtIn);

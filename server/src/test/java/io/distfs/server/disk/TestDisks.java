@@ -52,7 +52,7 @@ public final class TestDisks implements AutoCloseable {
   final Path data;
   final UUID server = UUID.randomUUID();
   volatile List<Path> configured = List.of();
-  volatile boolean enabled = true;
+
   volatile long capacityBytes = 8 * FILE_BYTES;
 
   /** What the filesystem under all disks has free. */
@@ -80,7 +80,7 @@ public final class TestDisks implements AutoCloseable {
 
   private void open() {
     RollbackGuard guard = new RollbackGuard(new FolderLayout(data), server, configured);
-    guard.begin(0, new RollbackGuard.Progress(() -> true, () -> 0, () -> nextBlock));
+    guard.begin(0, new RollbackGuard.Progress(() -> 0, () -> nextBlock));
     array =
         new DiskArray(
             new Disks(
@@ -89,7 +89,6 @@ public final class TestDisks implements AutoCloseable {
                     server,
                     guard,
                     () -> configured,
-                    () -> enabled,
                     (_, _) -> new BlockStoreSettings(capacityBytes, FILE_BYTES, 4096, 0),
                     (blocks, record) ->
                         faulty(

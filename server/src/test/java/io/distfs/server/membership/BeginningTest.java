@@ -9,6 +9,7 @@ import io.distfs.shared.message.Introduction;
 import io.distfs.shared.message.Introduction.Log;
 import io.distfs.shared.transport.Greeting;
 import io.distfs.shared.transport.Identity;
+import io.distfs.shared.transport.ProtocolVersion;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -21,7 +22,8 @@ class BeginningTest {
   private static final Identity SERVER =
       Identity.server(new ClusterId(new UUID(1, 1)), new ServerId(2));
   private static final Optional<Greeting> SILENT = Optional.empty();
-  private static final Optional<Greeting> OLD_PROGRAM = Optional.of(new Greeting(SERVER, null));
+  private static final Optional<Greeting> OLD_PROGRAM =
+      Optional.of(new Greeting(SERVER, null, ProtocolVersion.LOWEST));
 
   private static Optional<Greeting> with(Log log) {
     return with(log, Level.HIGHEST);
@@ -29,7 +31,10 @@ class BeginningTest {
 
   private static Optional<Greeting> with(Log log, int level) {
     return Optional.of(
-        new Greeting(SERVER, new Introduction(log, new UUID(2, 2), level, "", false)));
+        new Greeting(
+            SERVER,
+            new Introduction(log, new UUID(2, 2), level, "", false),
+            ProtocolVersion.HIGHEST));
   }
 
   @Test
@@ -57,10 +62,10 @@ class BeginningTest {
   }
 
   @Test
-  void beforeNumbersCanBeGivenAnewAnEmptyFolderKeepsItsOwn() {
+  void emptyFolderNeverVotesInAClusterOfTheFirstLevel() {
     assertThat(Beginning.next(false, List.of(with(Log.BEGUN, Level.FIRST), SILENT)))
-        .isEqualTo(Beginning.VOTE);
-    assertThat(Beginning.next(false, List.of(OLD_PROGRAM, SILENT))).isEqualTo(Beginning.VOTE);
+        .isEqualTo(Beginning.REPLACE);
+    assertThat(Beginning.next(false, List.of(OLD_PROGRAM, OLD_PROGRAM))).isEqualTo(Beginning.WAIT);
   }
 
   /** Servers that start, look and crash in any order; what is in a folder stays. */

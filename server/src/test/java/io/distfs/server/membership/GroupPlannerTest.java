@@ -12,7 +12,6 @@ import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.id.ServerId;
-import io.distfs.shared.message.FeatureLevel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +40,7 @@ class GroupPlannerTest {
     private final Set<ServerId> alive = new TreeSet<>();
     private ServerStates states = ServerStates.NORMAL;
     private RaftGroup group;
-    private int level = FeatureLevel.LEARNERS;
+
     private boolean catchesUp = true;
     private int newest;
     private final PromotionBackoff backoff = new PromotionBackoff();
@@ -117,7 +116,6 @@ class GroupPlannerTest {
                 members,
                 states,
                 group,
-                level,
                 new GroupPlanner.Contacts(
                     alive,
                     backoff.due(ready, 0),
@@ -215,14 +213,6 @@ class GroupPlannerTest {
             .allMatch(id -> cluster.votersBeside(id) >= most - 1);
       }
     }
-  }
-
-  @Test
-  void thereAreNoLearnersBelowTheirFeatureLevel() {
-    Cluster cluster = new Cluster(1, 9);
-    cluster.level--;
-    cluster.settle();
-    assertThat(cluster.group.voters()).hasSize(9);
   }
 
   @Test

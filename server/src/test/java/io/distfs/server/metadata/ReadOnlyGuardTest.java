@@ -33,24 +33,17 @@ final class ReadOnlyGuardTest {
   @ValueSource(booleans = {false, true})
   void everyMutationIsRefusedUnlessListed(boolean isSpaceShort) {
     for (Mutation sent : SAMPLES) {
-      assertThat(ReadOnlyGuard.asLogged(sent, FeatureLevel.RESILIENCE, () -> isSpaceShort))
-          .as("%s", sent)
-          .isEqualTo(expected(sent, isSpaceShort));
-    }
-  }
 
-  @Test
-  void fromLevel16TheRefusalOfAnAuditedMutationCarriesIt() {
-    for (Mutation sent : SAMPLES) {
       boolean isAudited =
           sent instanceof Mutation.DeleteSnapshot
               || sent instanceof Mutation.ChangeSettings
               || (sent instanceof Mutation.TakeSnapshot take && take.name() != null)
               || sent instanceof Mutation.Trash(TrashChange.Empty _)
               || sent instanceof Mutation.Trash(TrashChange.EmptyPart _);
-      assertThat(ReadOnlyGuard.asLogged(sent, FeatureLevel.SCALE, () -> false))
+      assertThat(ReadOnlyGuard.asLogged(sent, () -> isSpaceShort))
           .as("%s", sent)
-          .isEqualTo(isAudited ? new Mutation.Denied(Errno.EROFS, sent) : expected(sent, false));
+          .isEqualTo(
+              isAudited ? new Mutation.Denied(Errno.EROFS, sent) : expected(sent, isSpaceShort));
     }
   }
 
@@ -75,7 +68,7 @@ final class ReadOnlyGuardTest {
     for (FileLock.Kind kind : FileLock.Kind.values()) {
       Mutation sent =
           new Mutation.SetLock(new InodeId(7), new FileLock(kind, mode, 0, Long.MAX_VALUE, 3, 4));
-      assertThat(ReadOnlyGuard.asLogged(sent, FeatureLevel.SCALE, () -> false))
+      assertThat(ReadOnlyGuard.asLogged(sent, () -> false))
           .isEqualTo(mode == FileLock.Mode.EXCLUSIVE ? REFUSAL : sent);
     }
   }

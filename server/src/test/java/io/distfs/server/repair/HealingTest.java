@@ -3,7 +3,6 @@ package io.distfs.server.repair;
 import static io.distfs.server.repair.SimulatedCluster.ids;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distfs.rules.row.Level;
 import io.distfs.rules.row.ServerState;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.ServerId;
@@ -138,15 +137,6 @@ class HealingTest {
     three.loop.offerStrays(new LostCopies(new ServerId(2), List.of(new BlockId(1))));
     three.run(3);
     assertHeal(three, JobProgress.State.DONE, "every block");
-  }
-
-  @Test
-  void belowTheFeatureLevelReplicasAreOnlyAdded() {
-    three.fill(2, block -> block == 1 ? ids(1) : ids(1, 2, 3)).setReplicas(2);
-    three.level = Level.SELF_HEALING - 1;
-    three.run(3);
-    assertThat(three.rowOf(1).info().servers()).hasSize(2);
-    assertThat(three.rowOf(2).info().servers()).hasSize(3);
   }
 
   @Test

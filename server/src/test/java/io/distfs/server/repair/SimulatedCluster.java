@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.rules.apply.ReplicaInvariant;
 import io.distfs.rules.row.BlockRow;
-import io.distfs.rules.row.Level;
 import io.distfs.rules.row.ServerState;
 import io.distfs.rules.row.ServerStates;
 import io.distfs.rules.row.WalkRecord;
@@ -66,7 +65,7 @@ final class SimulatedCluster implements RepairSnapshot {
   BiConsumer<BlockRow, BlockRow> onChange = (_, _) -> {};
 
   boolean ordersHang;
-  int level = Level.HIGHEST;
+
   long rebalanceBytesPerSecond;
   long rowsRead;
   long lookups;
@@ -266,14 +265,12 @@ final class SimulatedCluster implements RepairSnapshot {
   private CompletableFuture<?> apply(Mutation command) {
     index++;
     switch (command) {
-      case Mutation.Heal(HealingChange.UpdateReplicas(var updates))
-          when level >= Level.SELF_HEALING ->
+      case Mutation.Heal(HealingChange.UpdateReplicas(var updates)) ->
           updates.forEach(this::update);
-      case Mutation.PlaceBlocks(var placements) when level < Level.SELF_HEALING ->
-          placements.forEach(each -> put(newRow(each.block(), each.after())));
-      case Mutation.SaveWalk(var _, var isComplete, var bytes) when level >= Level.SCALE ->
+
+      case Mutation.SaveWalk(var _, var isComplete, var bytes) ->
           storedWalk = isComplete ? WalkRecord.NONE : new WalkRecord(bytes, 0, ByteString.EMPTY);
-      default -> throw new AssertionError(command + " at level " + level);
+      default -> throw new AssertionError(command);
     }
     return CompletableFuture.completedFuture(null);
   }
@@ -340,11 +337,6 @@ final class SimulatedCluster implements RepairSnapshot {
   @Override
   public long appliedIndex() {
     return index;
-  }
-
-  @Override
-  public long level() {
-    return level;
   }
 
   @Override

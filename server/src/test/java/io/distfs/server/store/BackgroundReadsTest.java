@@ -73,7 +73,7 @@ class BackgroundReadsTest {
 
   @Test
   void workBetweenRoundsCountsForTheTaskOfItsName() {
-    TaskRunner runner = new TaskRunner(() -> 0, _ -> false, System::nanoTime);
+    TaskRunner runner = new TaskRunner(() -> true, _ -> false, System::nanoTime);
     Metrics metrics = new Metrics();
     runner.export(metrics);
     try (TaskLane lane = runner.lane("test")) {

@@ -3,7 +3,6 @@ package io.distfs.server.task;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.rules.apply.Clusters;
-import io.distfs.rules.row.Level;
 import io.distfs.shared.health.Health;
 import io.distfs.shared.health.HealthCheck;
 import io.distfs.shared.health.HealthCode;
@@ -19,12 +18,13 @@ import java.util.function.LongSupplier;
 public final class ManualTask {
   final TaskRunner runner;
   long term = 1;
-  int level = Level.HIGHEST;
+  boolean isServing = true;
   private final ScheduledTask task;
 
   public ManualTask(TaskSpec spec, Task task, LongSupplier nanoClock) {
     runner =
-        new TaskRunner(() -> level, failure -> failure instanceof ArithmeticException, nanoClock);
+        new TaskRunner(
+            () -> isServing, failure -> failure instanceof ArithmeticException, nanoClock);
     runner.leadBy(() -> term);
     this.task = runner.register(spec, task, () -> false);
   }

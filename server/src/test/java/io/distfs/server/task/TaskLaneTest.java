@@ -17,7 +17,7 @@ class TaskLaneTest {
   private static final int ROUNDS = 100;
 
   private final AtomicLong now = new AtomicLong();
-  private final TaskRunner runner = new TaskRunner(() -> 0, _ -> false, now::get);
+  private final TaskRunner runner = new TaskRunner(() -> true, _ -> false, now::get);
   private final TaskLane lane = runner.lane("test");
   private final AtomicInteger reference = new AtomicInteger();
   private final AtomicInteger rounds = new AtomicInteger();

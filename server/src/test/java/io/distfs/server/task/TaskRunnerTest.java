@@ -27,8 +27,7 @@ class TaskRunnerTest implements Task {
   private Supplier<Step> work = () -> Step.IDLE;
   private @Nullable Blocked blocked;
   private final ManualTask task =
-      new ManualTask(
-          TaskSpec.onLeader("test", Duration.ofSeconds(1)).fromLevel(5), this, () -> now);
+      new ManualTask(TaskSpec.onLeader("test", Duration.ofSeconds(1)), this, () -> now);
 
   @Override
   public Step step() {
@@ -61,10 +60,10 @@ class TaskRunnerTest implements Task {
   }
 
   @Test
-  void taskRunsOnlyOnTheLeaderAndFromItsLevel() {
-    task.level = 4;
+  void taskRunsOnlyOnTheLeaderOfAServerThatServes() {
+    task.isServing = false;
     run(1);
-    task.level = 5;
+    task.isServing = true;
     task.term = TaskRunner.NOT_LEADING;
     run(1);
     assertThat(steps).isZero();
@@ -188,7 +187,7 @@ class TaskRunnerTest implements Task {
   @Test
   void taskThatFailsInAnyWayIsRunAgain() throws InterruptedException {
     CountDownLatch rounds = new CountDownLatch(3);
-    try (TaskLane lane = new TaskRunner(() -> 0, _ -> false, System::nanoTime).lane("test")) {
+    try (TaskLane lane = new TaskRunner(() -> true, _ -> false, System::nanoTime).lane("test")) {
       lane.repeat(
           TaskSpec.onEveryServer("broken", Duration.ofMillis(1)),
           () -> {

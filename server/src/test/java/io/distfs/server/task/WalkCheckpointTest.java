@@ -2,7 +2,6 @@ package io.distfs.server.task;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distfs.rules.row.Level;
 import io.distfs.rules.row.WalkRecord;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.message.Mutation;
@@ -21,7 +20,7 @@ final class WalkCheckpointTest {
   private final List<Mutation> log = new ArrayList<>();
   private long nanos;
 
-  private void pass(WalkRecord stored, int level, int seconds) {
+  private void pass(WalkRecord stored, int seconds) {
     var checkpoint =
         new WalkCheckpoint(
             Walk.REPAIR,
@@ -30,28 +29,28 @@ final class WalkCheckpointTest {
             () -> nanos);
     for (int second = 0; second < seconds; second++) {
       nanos += TimeUnit.SECONDS.toNanos(1);
-      checkpoint.advance(level, () -> STATE);
+      checkpoint.advance(() -> STATE);
     }
     checkpoint.complete(() -> STATE);
   }
 
   @Test
-  void shortPassesAndLowerLevelsCommitNothing() {
-    pass(WalkRecord.NONE, Level.SCALE, 29);
-    pass(new WalkRecord(ByteString.EMPTY, 5, STATE), Level.SCALE, 29);
-    pass(WalkRecord.NONE, Level.RESILIENCE, 100);
+  void shortPassesCommitNothing() {
+    pass(WalkRecord.NONE, 29);
+    pass(new WalkRecord(ByteString.EMPTY, 5, STATE), 29);
+
     assertThat(log).isEmpty();
   }
 
   @Test
   void longPassCommitsOncePerPeriodAndAtItsEnd() {
-    pass(WalkRecord.NONE, Level.SCALE, 70);
+    pass(WalkRecord.NONE, 70);
     assertThat(log).containsExactly(POSITION, POSITION, RESULT);
   }
 
   @Test
   void continuedPassClearsThePositionHoweverShortItIs() {
-    pass(new WalkRecord(STATE, 0, ByteString.EMPTY), Level.SCALE, 1);
+    pass(new WalkRecord(STATE, 0, ByteString.EMPTY), 1);
     assertThat(log).containsExactly(RESULT);
   }
 }

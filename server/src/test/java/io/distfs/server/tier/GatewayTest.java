@@ -76,11 +76,8 @@ final class GatewayTest {
       Request request =
           new Request(MessageKind.BLOCK_READ, ByteBuffer.allocate(0), Payload.empty(), null, null);
 
-      assertThat(
-              gateway.take(
-                  new BlockRead(BLOCK, 0, LENGTH),
-                  new Call<>(BlockRpcs.BLOCK_READ, request, new Client())))
-          .isTrue();
+      gateway.take(
+          new BlockRead(BLOCK, 0, LENGTH), new Call<>(BlockRpcs.BLOCK_READ, request, new Client()));
       assertThat(gateway.bytes()).isZero();
 
       hasMemory = true;

@@ -2,7 +2,6 @@ package io.distfs.server.trash;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distfs.rules.row.Level;
 import io.distfs.server.task.ManualTask;
 import io.distfs.server.task.TaskRunner;
 import io.distfs.server.task.TaskSpec;
@@ -13,19 +12,15 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** One item of a hundred cannot be moved or purged. */
-@ParameterizedClass
-@ValueSource(ints = {Level.DATA_SERVICES, Level.RESILIENCE})
 class BlockedTrashTest {
   private final TrashScenario trash;
   private final ManualTask task;
   private final InodeId stuck;
 
-  BlockedTrashTest(int level) {
-    trash = new TrashScenario(level);
+  BlockedTrashTest() {
+    trash = new TrashScenario();
     task =
         new ManualTask(
             TaskSpec.onLeader("trash", Duration.ofMillis(500)), trash.keeper, () -> trash.nanos);

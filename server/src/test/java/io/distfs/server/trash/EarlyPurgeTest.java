@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.rules.apply.Scenario;
 import io.distfs.rules.query.Space;
-import io.distfs.rules.row.Level;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.fs.Timestamp;
@@ -24,7 +23,7 @@ class EarlyPurgeTest {
   private static final int MIB = 1 << 20;
   private static final Space FULL = new Space(256 * MIB, 16 * MIB);
 
-  private final TrashScenario trash = new TrashScenario(Level.RESILIENCE);
+  private final TrashScenario trash = new TrashScenario();
   private final Scenario fs = trash.fs;
 
   @BeforeEach

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.rules.apply.Scenario;
 import io.distfs.rules.inode.AccessList;
-import io.distfs.rules.row.Level;
 import io.distfs.rules.row.TrashState;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.AccessListNames;
@@ -31,7 +30,7 @@ class TrashAccessTest {
   private static final Credentials ALICE = new Credentials(1001, 1001, List.of());
   private static final Credentials BOB = new Credentials(1002, 1002, List.of());
 
-  private final TrashScenario trash = new TrashScenario(Level.RESILIENCE);
+  private final TrashScenario trash = new TrashScenario();
   private final Scenario fs = trash.fs;
 
   @BeforeEach

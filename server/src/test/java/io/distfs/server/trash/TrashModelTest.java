@@ -3,7 +3,6 @@ package io.distfs.server.trash;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.rules.apply.Scenario;
-import io.distfs.rules.row.Level;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.id.InodeId;
@@ -17,27 +16,23 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Random changes inside and outside the trash, also between the leader's plan and its commit, with
  * open files, failed commits and new leaders. No file is lost unless it was removed within the
  * trash, and a purge takes none from outside.
  */
-@ParameterizedClass
-@ValueSource(ints = {Level.DATA_SERVICES, Level.RESILIENCE})
 class TrashModelTest {
-  private final int level;
+
   private final TrashScenario trash;
   private final Scenario fs;
   private final Set<InodeId> expected = new HashSet<>();
 
-  TrashModelTest(int level) {
-    this.level = level;
-    trash = new TrashScenario(level);
+  TrashModelTest() {
+
+    trash = new TrashScenario();
     fs = trash.fs;
   }
 
@@ -113,7 +108,7 @@ class TrashModelTest {
     if (path.startsWith(".trash/")) {
       expected.remove(trash.at(path));
     }
-    fs.send(trash.removal(path, level < Level.RESILIENCE ? 0 : 1 + path.length() % 2));
+    fs.send(trash.removal(path, 1 + path.length() % 2));
   }
 
   private static String pick(Random random, List<String> paths) {

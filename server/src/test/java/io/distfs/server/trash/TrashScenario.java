@@ -64,6 +64,11 @@ final class TrashScenario {
   private final int level;
   private long runs;
 
+  TrashScenario() {
+    this(Level.HIGHEST);
+  }
+
+  /** For what an earlier release has stored; the keeper needs the level raised. */
   TrashScenario(int level) {
     this.level = level;
     fs.system(new Mutation.RaiseLevel(level));

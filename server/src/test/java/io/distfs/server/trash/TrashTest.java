@@ -4,7 +4,6 @@ import static io.distfs.server.trash.TrashScenario.TODAY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.rules.apply.Scenario;
-import io.distfs.rules.row.Level;
 import io.distfs.rules.row.TrashRecord;
 import io.distfs.rules.row.TrashState;
 import io.distfs.shared.error.Errno;
@@ -23,22 +22,17 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The trash is on below /home, for seven days. */
-@ParameterizedClass
-@ValueSource(ints = {Level.DATA_SERVICES, Level.RESILIENCE})
 class TrashTest {
   private static final long DAY = 86_400;
 
-  private final int level;
   private final TrashScenario trash;
   private final Scenario fs;
 
-  TrashTest(int level) {
-    this.level = level;
-    this.trash = new TrashScenario(level);
+  TrashTest() {
+
+    this.trash = new TrashScenario();
     this.fs = trash.fs;
   }
 
@@ -133,8 +127,8 @@ class TrashTest {
     trash.make("home/p/secret");
     trash.remove("home/p/secret");
     trash.settle();
-    String newer = level < Level.RESILIENCE ? "home/p.~1~" : "home/p";
-    String older = level < Level.RESILIENCE ? "home/p" : "home/p.~1~";
+    String newer = "home/p";
+    String older = "home/p.~1~";
     assertToday("home/", older + "/", older + "/a", newer + "/", newer + "/secret");
     assertThat(fs.stat(trash.at(TODAY + "/" + newer)).mode() & 0777).isEqualTo(0700);
   }

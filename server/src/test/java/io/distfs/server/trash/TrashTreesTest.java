@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TrashTreesTest {
   private static final long DAY = 86_400;
 
-  private final TrashScenario trash = new TrashScenario(Level.RESILIENCE);
+  private final TrashScenario trash = new TrashScenario();
   private final Scenario fs = trash.fs;
 
   @BeforeEach
@@ -162,10 +162,14 @@ class TrashTreesTest {
     TrashScenario old = new TrashScenario(Level.READ_ONLY_KEYS);
     old.make("home/", "home/b", "home/c", "home/p/", "home/p/a");
     old.keep("home", 7);
+    List<InodeId> removed = List.of(old.at("home/p/a"), old.at("home/p"));
     old.removeTree("home/p");
-    old.settle();
+    old.fs.ok(new Mutation.ReportHeld(old.facts().orphanSequence(), List.of()));
+    old.fs.system(new Mutation.CollectOrphans(10_000));
+    Mutation move = new Mutation.Trash(new TrashChange.Move(removed, List.of(InodeId.ROOT)));
+    assertThat(old.fs.system(move).errno()).isEqualTo(Errno.OK);
     old.remove("home/b");
-    old.fs.system(new Mutation.RaiseLevel(Level.RESILIENCE));
+    old.fs.system(new Mutation.RaiseLevel(Level.HIGHEST));
     old.remove("home/c");
     old.settle();
 

@@ -1,5 +1,6 @@
 package io.distfs.shared.route;
 
+import io.distfs.shared.error.Errno;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.transport.ErrorResponses;
 import io.distfs.shared.transport.MessageKind;
@@ -18,6 +19,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -71,6 +73,18 @@ public final class Routes {
       handlers.put(kind, closingPayload((_, responder) -> refusal.accept(kind, responder)));
     }
     return handlers;
+  }
+
+  /** Handlers for a server that will serve later. Clients try other servers, and this one again. */
+  public static Map<MessageKind, RequestHandler> unavailable(Supplier<String> reason) {
+    return refusingAll(
+        (kind, responder) -> {
+          if (kind.route() == MessageKind.Route.LEADER) {
+            responder.redirect(null);
+          } else {
+            responder.fail(Errno.EHOSTDOWN, reason.get());
+          }
+        });
   }
 
   public <Q, R> void serve(Rpc<Q, R> rpc, Function<Q, R> service) {

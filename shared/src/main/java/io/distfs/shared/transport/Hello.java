@@ -19,15 +19,13 @@ import org.jspecify.annotations.Nullable;
  *  | "DFSH"| u8     | u8      | u8    | u8     | 16, as in its text| u16       | u16  |
  * </pre>
  *
- * The versions are those of the messages inside the frames. A server's introduction follows as
- * fields with tags; programs that know of none ignore it. A cluster id of zeros means "not known
- * yet", a server id of 0 "none". Flag 1 says that the sender answers a challenge of the {@link
+ * The versions are a range of {@link ProtocolVersion}. A server's introduction follows as fields
+ * with tags; programs that know of none ignore it. A cluster id of zeros means "not known yet", a
+ * server id of 0 "none". Flag 1 says that the sender answers a challenge of the {@link
  * LocalSecret}; 0.4.0 ignores it.
  */
 record Hello(
     int versionLowest, int versionHighest, Identity identity, @Nullable Introduction introduction) {
-  /** The message version this code speaks. */
-  static final int VERSION = 1;
 
   /** "DFSH" as bytes on the wire, read as a little-endian integer. */
   static final int MAGIC = 0x48534644;
@@ -50,7 +48,11 @@ record Hello(
   }
 
   static Hello of(Identity identity, @Nullable Introduction introduction) {
-    return new Hello(VERSION, VERSION, identity, introduction);
+    return new Hello(ProtocolVersion.LOWEST, ProtocolVersion.HIGHEST, identity, introduction);
+  }
+
+  Greeting greeting() {
+    return new Greeting(identity, introduction, versionHighest);
   }
 
   ByteBuffer encode() {
@@ -136,17 +138,15 @@ record Hello(
    * Whether this code and a peer can talk.
    *
    * @param here the cluster this side belongs to, or null
+   * @param lowest the lowest version that this side accepts
    */
-  static void check(@Nullable ClusterId here, Hello peer) throws FrameRejectedException {
-    if (peer.versionLowest > VERSION || peer.versionHighest < VERSION) {
+  static void check(@Nullable ClusterId here, int lowest, Hello peer)
+      throws FrameRejectedException {
+    if (peer.versionLowest > ProtocolVersion.HIGHEST || peer.versionHighest < lowest) {
       throw new FrameRejectedException(
           RejectReason.PROTOCOL_VERSION,
-          "want protocol version "
-              + VERSION
-              + ", have "
-              + peer.versionLowest
-              + ".."
-              + peer.versionHighest);
+          "want protocol version %d..%d, have %d..%d"
+              .formatted(lowest, ProtocolVersion.HIGHEST, peer.versionLowest, peer.versionHighest));
     }
     ClusterId theirs = peer.identity.cluster();
     boolean mustKnow = peer.identity.role() == Identity.Role.SERVER;

@@ -265,13 +265,13 @@ public final class NettyRpcClient implements PeerRpc {
     public void met(Hello server) throws FrameRejectedException {
       NettyRpcClient.this.met(server);
       if (greet != null) {
-        greet.heard = new Greeting(server.identity(), server.introduction());
+        greet.heard = server.greeting();
       }
     }
 
     @Override
     public void believed(Hello server) throws FrameRejectedException {
-      String refusal = company.refusal(new Greeting(server.identity(), server.introduction()));
+      String refusal = company.refusal(server.greeting());
       if (refusal != null) {
         throw new FrameRejectedException(RejectReason.FOLDER, refusal);
       }
@@ -311,7 +311,7 @@ public final class NettyRpcClient implements PeerRpc {
     if (theirs != null) {
       cluster.compareAndSet(null, theirs);
     }
-    Hello.check(cluster.get(), server);
+    Hello.check(cluster.get(), ProtocolVersion.LOWEST, server);
   }
 
   /** The cluster this client talks to: given at its start, or learned from the first server. */

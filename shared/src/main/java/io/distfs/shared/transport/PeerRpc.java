@@ -13,6 +13,14 @@ public interface PeerRpc extends RpcClient {
   interface Company {
     /** Why not to that one; null if it may. On an event loop: must not block. */
     @Nullable String refusal(Greeting server);
+
+    /** Refuses what either of the two does. */
+    default Company and(Company other) {
+      return server -> {
+        String refusal = refusal(server);
+        return refusal != null ? refusal : other.refusal(server);
+      };
+    }
   }
 
   /** Over TCP, as {@link NettyRpcClient#NettyRpcClient(Identity, ServerTrust, Supplier)}. */

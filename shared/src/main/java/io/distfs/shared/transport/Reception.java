@@ -28,6 +28,11 @@ public record Reception(
     /** For this peer; null for nothing. */
     @Nullable Introduction introduction(Identity peer);
 
+    /** The lowest {@link ProtocolVersion} that is accepted from this peer. */
+    default int protocolVersionFor(Identity peer) {
+      return ProtocolVersion.LOWEST;
+    }
+
     /** What to tell the members of another cluster, which this one was made of; null to others. */
     default @Nullable String farewell(ClusterId other) {
       return null;

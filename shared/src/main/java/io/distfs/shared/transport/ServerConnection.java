@@ -178,7 +178,8 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         var _ = send(context.channel(), FrameType.REPLY_ERROR, frame, error);
         return;
       }
-      Hello.check(here.cluster(), hello);
+      Hello.check(
+          here.cluster(), reception.introducer().protocolVersionFor(hello.identity()), hello);
       if (remote != null) {
         remote.says(hello.identity());
       }

@@ -50,10 +50,14 @@ class FrameExamplesTest {
     frames.put(
         "frame/hello-client",
         new Sent(
-            FrameType.REQUEST, MessageKind.HELLO, 0, Hello.of(Identity.client()).encode(), none));
+            FrameType.REQUEST,
+            MessageKind.HELLO,
+            0,
+            new Hello(1, 1, Identity.client()).encode(),
+            none));
     frames.put(
         "frame/hello-server",
-        new Sent(FrameType.REPLY_OK, MessageKind.HELLO, 0, Hello.of(SERVER).encode(), none));
+        new Sent(FrameType.REPLY_OK, MessageKind.HELLO, 0, new Hello(1, 1, SERVER).encode(), none));
     frames.put(
         "frame/request",
         new Sent(
@@ -138,7 +142,7 @@ class FrameExamplesTest {
     byte[] bytes = example("frame/hello-server");
     int length = bytes.length - FrameLayout.FIXED_BYTES;
     Hello hello = Hello.decode(ByteBuffer.wrap(bytes, FrameLayout.FIXED_BYTES, length));
-    assertThat(hello).isEqualTo(Hello.of(SERVER));
+    assertThat(hello).isEqualTo(new Hello(1, 1, SERVER));
   }
 
   private static byte[] example(String name) {

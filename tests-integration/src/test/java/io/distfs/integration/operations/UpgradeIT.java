@@ -25,7 +25,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What {@code distfs upgrade} does, with a server whose folder is of the first version. */
+/** What {@code distfs upgrade} does, with a server whose folder is of the previous release. */
 class UpgradeIT {
   private static final Duration SOON = Duration.ofSeconds(30);
 
@@ -69,7 +69,7 @@ class UpgradeIT {
   void newFunctionsBeginAfterADayOrNowAndThereIsNothingMoreToBegin() {
     HostPort address = new HostPort("127.0.0.1", Ports.free(1).getFirst());
     ClusterMap map = Formatter.newCluster(List.of(address), 1, Instant.now());
-    Formatter.format(folder, map, Level.FIRST, new ServerId(1));
+    Formatter.format(folder, map, Level.SCALE, new ServerId(1));
     try (EmbeddedServer _ = EmbeddedServer.start(folder, address, failure -> {});
         AdminClient client = new AdminClient(List.of(address))) {
       LevelPlan tomorrow = client.upgrade(false);
@@ -77,7 +77,7 @@ class UpgradeIT {
       assertThat(tomorrow.beginsSeconds())
           .isGreaterThan(Instant.now().plus(Duration.ofHours(23)).getEpochSecond());
       assertThat(client.clusterState().local().plan()).isEqualTo(tomorrow);
-      assertThat(client.clusterState().local().level()).isEqualTo(Level.FIRST);
+      assertThat(client.clusterState().local().level()).isEqualTo(Level.SCALE);
       assertThat(client.upgrade(true).level()).isEqualTo(Level.HIGHEST);
       Awaitility.await()
           .atMost(SOON)

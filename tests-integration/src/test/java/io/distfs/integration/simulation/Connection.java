@@ -10,6 +10,7 @@ import io.distfs.shared.transport.Identity;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.NotLeaderException;
 import io.distfs.shared.transport.Payload;
+import io.distfs.shared.transport.ProtocolVersion;
 import io.distfs.shared.transport.Reception;
 import io.distfs.shared.transport.Reply;
 import io.distfs.shared.transport.Request;
@@ -92,7 +93,8 @@ final class Connection {
                   var greeting =
                       new Greeting(
                           reception.identity(),
-                          reception.introducer().introduction(client.identity));
+                          reception.introducer().introduction(client.identity),
+                          ProtocolVersion.HIGHEST);
                   respond(0, () -> onGreeted.accept(greeting));
                 } catch (FsException e) { // as in ServerConnection, it costs only the connection
                   RunLog.note(() -> "no greeting: " + e.getMessage());
