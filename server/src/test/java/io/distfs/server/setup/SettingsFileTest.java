@@ -21,7 +21,7 @@ class SettingsFileTest {
   @TempDir Path folder;
 
   @ParameterizedTest
-  @ValueSource(strings = {"UTF-8", "ISO-8859-1", "UTF-16", "UTF-16LE", "x-UTF-16LE-BOM"})
+  @ValueSource(strings = {"UTF-8", "ISO-8859-1", "UTF-16", "x-UTF-16LE-BOM"})
   void fileKeepsItsEncoding(Charset encoding) throws IOException {
     String kept = "# Jürgen Åberg\ndata: /srv\n";
     Path file = Files.write(folder.resolve("yaml"), ("address: a\n" + kept).getBytes(encoding));

@@ -1,12 +1,10 @@
 package io.distfs.shared.config;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
-import java.nio.charset.Charset;
+import io.distfs.shared.input.TextFile;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  * library would lose. The edit is textual, so the result is parsed and compared. Immutable.
  */
 public final class YamlEditor {
-  private static final String BYTE_ORDER_MARK = "\ufeff";
   private static final Pattern KEY = Pattern.compile("( *)[\"']?([A-Za-z][\\w-]*)");
   private static final Pattern DOCUMENT_END = Pattern.compile("\\.\\.\\.(\\s|$)");
   private static final Pattern OPENING_BRACE = Pattern.compile("(?:\\s|---|[#%][^\r\n]*+)*+\\{");
@@ -49,7 +46,7 @@ public final class YamlEditor {
   public byte[] edit(Path file, byte[] content) {
     Map<String, String> expected = values(file, content);
     expected.putAll(wanted);
-    byte[] edited = inOwnEncoding(content);
+    byte[] edited = TextFile.decode(content).edited(this::withWantedKeys);
     Map<String, String> actual;
     try {
       actual = values(file, edited);
@@ -78,18 +75,9 @@ public final class YamlEditor {
     return values;
   }
 
-  private byte[] inOwnEncoding(byte[] content) {
-    Charset found = TypedYaml.encoding(content);
-    // Latin-1 preserves every byte, also those of a comment that are not UTF-8.
-    Charset lossless = found.equals(UTF_8) ? ISO_8859_1 : found;
-    String whole = new String(content, lossless);
-    String mark = new String(BYTE_ORDER_MARK.getBytes(found), lossless);
-    String start = whole.startsWith(mark) ? mark : "";
-    String text = whole.substring(start.length());
+  private String withWantedKeys(String text) {
     Matcher brace = OPENING_BRACE.matcher(text);
-    String edited =
-        brace.lookingAt() ? brace.group() + inFlow(text.substring(brace.end())) : inBlock(text);
-    return (start + edited).getBytes(lossless);
+    return brace.lookingAt() ? brace.group() + inFlow(text.substring(brace.end())) : inBlock(text);
   }
 
   /** Edits what follows the opening brace. Everything is quoted, so that JSON stays JSON. */

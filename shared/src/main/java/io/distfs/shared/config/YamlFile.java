@@ -2,6 +2,7 @@ package io.distfs.shared.config;
 
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.input.TextFile;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -52,7 +53,8 @@ final class YamlFile {
   /** As {@link #read}, for content that is not in the file yet. */
   static Map<String, ConfigValue> parse(Path file, byte[] content) {
     try (JsonParser parser =
-        FACTORY.createParser(ObjectReadContext.empty(), TypedYaml.text(content))) {
+        FACTORY.createParser(
+            ObjectReadContext.empty(), TypedYaml.normalized(text(file, content)))) {
       return new YamlFile(file, parser).all();
     } catch (JacksonException e) {
       throw new FsException(
@@ -63,6 +65,14 @@ final class YamlFile {
               + ": want 'key: value'; "
               + problem(e.getOriginalMessage()),
           e);
+    }
+  }
+
+  private static String text(Path file, byte[] content) {
+    try {
+      return TextFile.decode(content).text();
+    } catch (FsException e) {
+      throw new FsException(e.errno(), file + ": " + e.detail(), e);
     }
   }
 
@@ -132,7 +142,7 @@ final class YamlFile {
       throw bad("want a value or a list of values, leave the key out for its default", key);
     }
     String text = parser.getString();
-    if (text.indexOf(TypedYaml.UNREADABLE) >= 0) {
+    if (text.indexOf(TextFile.UNDECODABLE) >= 0) {
       throw bad("this file is not UTF-8, save it as such", key + ": " + text);
     }
     return text;

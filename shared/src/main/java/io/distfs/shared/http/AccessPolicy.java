@@ -3,9 +3,11 @@ package io.distfs.shared.http;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.error.Reasons;
+import io.distfs.shared.input.TextFile;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -22,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** Who may read over HTTP, with the token and certificate as loaded at one time. Immutable. */
 final class AccessPolicy {
   private static final int TOKEN_LENGTH_MIN = 16;
-  private static final int TOKEN_FILE_BYTES_MAX = 4096;
+  private static final int FILE_BYTES_MAX = 1 << 20;
   private static final Pattern LOOPBACK_HOST =
       Pattern.compile("(?i)(localhost|127(\\.\\d{1,3}){3}|\\[::1])(:\\d+)?");
 
@@ -50,20 +52,27 @@ final class AccessPolicy {
   }
 
   private static byte[] readToken(Path file) {
-    try (InputStream in = Files.newInputStream(file)) {
-      String text =
-          new String(in.readNBytes(TOKEN_FILE_BYTES_MAX), StandardCharsets.UTF_8)
-              .replace("\ufeff", "")
-              .strip();
-      if (text.length() < TOKEN_LENGTH_MIN || !text.matches("\\p{Print}+")) {
-        throw invalid(
-            "http-token-file %s must hold one line of at least %d ASCII characters, as from 'openssl rand -hex 16'"
-                .formatted(file, TOKEN_LENGTH_MIN));
-      }
-      return text.getBytes(StandardCharsets.US_ASCII);
-    } catch (IOException e) {
-      throw new FsException(Errno.EINVAL, "cannot read http-token-file: " + Reasons.of(e), e);
+    String text = read("http-token-file", file).strip();
+    if (text.length() < TOKEN_LENGTH_MIN || !text.matches("\\p{Print}+")) {
+      throw invalid(
+          "http-token-file %s must hold one line of at least %d ASCII characters, as from 'openssl rand -hex 16'"
+              .formatted(file, TOKEN_LENGTH_MIN));
     }
+    return text.getBytes(StandardCharsets.US_ASCII);
+  }
+
+  private static String read(String key, Path file) {
+    try (InputStream in = Files.newInputStream(file)) {
+      return TextFile.decode(in.readNBytes(FILE_BYTES_MAX)).text();
+    } catch (IOException e) {
+      throw new FsException(Errno.EINVAL, "cannot read " + key + ": " + Reasons.of(e), e);
+    } catch (FsException e) {
+      throw new FsException(Errno.EINVAL, key + " " + file + ": " + e.detail(), e);
+    }
+  }
+
+  private static InputStream pem(String key, Path file) {
+    return new ByteArrayInputStream(read(key, file).getBytes(StandardCharsets.US_ASCII));
   }
 
   private static @Nullable SslContext loadTls(@Nullable Path certificate, @Nullable Path key) {
@@ -87,8 +96,8 @@ final class AccessPolicy {
   }
 
   private static SslContext readTls(Path certificate, Path key) {
-    try (InputStream chain = Files.newInputStream(certificate);
-        InputStream secret = Files.newInputStream(key)) {
+    try (InputStream chain = pem("http-certificate", certificate);
+        InputStream secret = pem("http-key", key)) {
       return SslContextBuilder.forServer(chain, secret).sslProvider(SslProvider.JDK).build();
     } catch (IOException | IllegalArgumentException e) {
       throw new FsException(

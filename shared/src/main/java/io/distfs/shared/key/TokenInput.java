@@ -1,9 +1,9 @@
 package io.distfs.shared.key;
 
-import io.distfs.shared.config.TypedYaml;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.error.Reasons;
+import io.distfs.shared.input.TextFile;
 import java.io.Console;
 import java.io.IOException;
 import java.io.InputStream;
@@ -38,7 +38,7 @@ public final class TokenInput {
   }
 
   /**
-   * The token in a file of UTF-8 or UTF-16.
+   * The token in a {@link TextFile}.
    *
    * @throws FsException EINVAL with the file's name and the cause
    */
@@ -47,8 +47,7 @@ public final class TokenInput {
       throw new FsException(Errno.EINVAL, "the token file " + file + " is missing");
     }
     try (InputStream in = Files.newInputStream(file)) {
-      byte[] bytes = in.readNBytes(BYTES_MAX);
-      return Token.parse(new String(bytes, TypedYaml.encoding(bytes)));
+      return Token.parse(TextFile.decode(in.readNBytes(BYTES_MAX)).text());
     } catch (IOException | FsException e) {
       throw new FsException(
           Errno.EINVAL, "cannot read a token from " + file + ": " + Reasons.of(e), e);

@@ -2,7 +2,8 @@ package io.distfs.shared.store;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.distfs.shared.config.TypedYaml;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.input.TextFile;
 import io.distfs.shared.input.TypedText;
 import io.distfs.shared.json.JsonText;
 import java.io.IOException;
@@ -15,12 +16,16 @@ public final class SecretFile {
   private SecretFile() {}
 
   /**
-   * Its lines without surrounding blanks or quotes, except blank lines and # comments. The file is
-   * UTF-8 or UTF-16, with any line ends.
+   * Its lines without surrounding blanks or quotes, except blank lines and # comments.
+   *
+   * @throws FsException EINVAL as {@link TextFile#decode} does
    */
   public static List<String> lines(byte[] file) {
-    return new String(file, TypedYaml.encoding(file))
-        .lines()
+    return lines(TextFile.decode(file).text());
+  }
+
+  static List<String> lines(String text) {
+    return text.lines()
         .map(TypedText::bare)
         .filter(line -> !line.isEmpty() && !line.startsWith("#"))
         .toList();

@@ -90,7 +90,7 @@ public record StoreAccess(
       return List.of();
     }
     String problem = "the CA file does not parse; give certificates in PEM (BEGIN CERTIFICATE)";
-    byte[] pem = String.join("\n", SecretFile.lines(caPem.getBytes(UTF_8))).getBytes(UTF_8);
+    byte[] pem = String.join("\n", SecretFile.lines(caPem)).getBytes(UTF_8);
     try {
       List<Certificate> found =
           List.copyOf(

@@ -38,6 +38,12 @@ class TypedYamlTest {
   }
 
   @Test
+  void utf16WithoutAByteOrderMarkIsRefusedByName() {
+    assertThatThrownBy(() -> read("data: /a\n".getBytes(StandardCharsets.UTF_16LE)))
+        .hasMessageContainingAll("test.yaml", "without a byte order mark", "save it as UTF-8");
+  }
+
+  @Test
   void latin1IsReadInACommentAndRefusedInAValue() throws IOException {
     Charset latin1 = StandardCharsets.ISO_8859_1;
     assertThat((Object) read("# J\u00fcrgen\ndata: /a # \u00fc\n".getBytes(latin1)).get(DATA))

@@ -155,6 +155,16 @@ class WebServerTest {
   }
 
   @Test
+  void tokenFileIsDecodedLikeOtherTextFiles() throws IOException {
+    Path file = Files.writeString(folder.resolve("token"), TOKEN, StandardCharsets.UTF_16);
+    assertThat(new AccessPolicy(settings(file), true).refusal("/", "", "Bearer " + TOKEN)).isNull();
+
+    Files.writeString(file, TOKEN, StandardCharsets.UTF_16LE);
+    assertThatThrownBy(() -> new AccessPolicy(settings(file), true))
+        .hasMessageContainingAll("http-token-file " + file, "without a byte order mark");
+  }
+
+  @Test
   void beyondLoopbackTokenAndTlsAreRequired() throws IOException {
     Path file = Files.writeString(folder.resolve("token"), TOKEN);
     assertThatThrownBy(() -> new AccessPolicy(settings(null), false))

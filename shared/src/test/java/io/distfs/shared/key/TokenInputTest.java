@@ -24,7 +24,7 @@ class TokenInputTest {
   @TempDir Path directory;
 
   @ParameterizedTest
-  @ValueSource(strings = {"UTF-8", "ISO-8859-1", "UTF-16", "UTF-16LE", "x-UTF-16LE-BOM"})
+  @ValueSource(strings = {"UTF-8", "ISO-8859-1", "UTF-16", "x-UTF-16LE-BOM"})
   void fileIsReadInItsEncoding(Charset encoding) throws IOException {
     Path file = Files.writeString(directory.resolve("t"), "# für b\r\n" + TEXT + "\r\n", encoding);
     assertThat(TokenInput.read(file)).isEqualTo(TOKEN);
@@ -33,7 +33,7 @@ class TokenInputTest {
   @Test
   void endlessFileIsRefusedByName() {
     assertThatThrownBy(() -> TokenInput.read(Path.of("/dev/zero")))
-        .hasMessageContainingAll("/dev/zero", "no token");
+        .hasMessageContainingAll("/dev/zero", "NUL bytes");
   }
 
   @Test

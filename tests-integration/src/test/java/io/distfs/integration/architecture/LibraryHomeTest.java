@@ -27,6 +27,8 @@ class LibraryHomeTest {
   private static final String PROMETHEUS = "io.prometheus..";
   private static final String JACKSON = "tools.jackson..";
   private static final String PICOCLI = "picocli..";
+  private static final String TEXT_READERS = "org.apache.commons.io.input..";
+  private static final String FILE_TREES = "org.apache.commons.io.file..";
   private static final String LOGBACK = "ch.qos.logback..";
 
   @ArchTest
@@ -126,7 +128,12 @@ class LibraryHomeTest {
   @ArchTest
   static final ArchRule logbackIsSetUpInLoggingPackages = home("io.distfs..logging..", LOGBACK);
 
-  /** What only came along with another library (commons-io, metrics, asm, ...) is nobody's. */
+  @ArchTest
+  static final ArchRule textReadersLiveInInput = home("io.distfs.shared.input..", TEXT_READERS);
+
+  @ArchTest static final ArchRule fileTreesLiveInFile = home("io.distfs.shared.file..", FILE_TREES);
+
+  /** What only came along with another library (commons-lang3, metrics, asm, ...) is nobody's. */
   @ArchTest
   static final ArchRule nothingElseIsUsed =
       classes()
@@ -150,6 +157,8 @@ class LibraryHomeTest {
                       BITMAPS,
                       PROMETHEUS,
                       PICOCLI,
+                      TEXT_READERS,
+                      FILE_TREES,
                       PROTOBUF,
                       LOGBACK)
                   .or(resideInAnyPackage(GRPC))
