@@ -32,7 +32,7 @@ final class BucketOptions {
   @Option(
       names = "--credentials-file",
       paramLabel = "FILE",
-      converter = StoreArguments.CredentialsFile.class,
+      converter = StoreArguments.Credentials.class,
       description = "As for 'distfs stores add'. They need only get and list.")
   private @Nullable StoreCredentials credentials;
 

@@ -1,5 +1,6 @@
 package io.distfs.cli.command;
 
+import io.distfs.backup.bucket.CredentialsFile;
 import io.distfs.client.backup.BackupPath;
 import io.distfs.shared.config.ByteSize;
 import io.distfs.shared.error.FsException;
@@ -39,10 +40,10 @@ final class StoreArguments {
   }
 
   /** The content of a credentials file. */
-  static final class CredentialsFile implements ITypeConverter<StoreCredentials> {
+  static final class Credentials implements ITypeConverter<StoreCredentials> {
     @Override
     public StoreCredentials convert(String file) {
-      return read(file, StoreCredentials::parse);
+      return read(file, CredentialsFile::parse);
     }
   }
 

@@ -172,7 +172,7 @@ final class StoresCommand implements Callable<Integer> {
         names = "--credentials-file",
         paramLabel = "FILE",
         required = true,
-        converter = StoreArguments.CredentialsFile.class,
+        converter = StoreArguments.Credentials.class,
         description = CREDENTIALS)
     private @Nullable StoreCredentials credentials;
 
@@ -216,7 +216,7 @@ final class StoresCommand implements Callable<Integer> {
     @Option(
         names = "--credentials-file",
         paramLabel = "FILE",
-        converter = StoreArguments.CredentialsFile.class,
+        converter = StoreArguments.Credentials.class,
         description = CREDENTIALS)
     private @Nullable StoreCredentials credentials;
 

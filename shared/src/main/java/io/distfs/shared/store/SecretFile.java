@@ -31,12 +31,13 @@ public final class SecretFile {
         .toList();
   }
 
-  static boolean isJson(List<String> lines) {
+  /** Whether these {@link #lines} begin a JSON object. */
+  public static boolean isJson(List<String> lines) {
     return !lines.isEmpty() && lines.getFirst().startsWith("{");
   }
 
   /** Empty if it does not parse. The parser's message is dropped, because it quotes the text. */
-  static Optional<Map<String, Object>> json(List<String> lines) {
+  public static Optional<Map<String, Object>> json(List<String> lines) {
     try {
       return Optional.of(JsonText.parseObject(String.join("\n", lines).getBytes(UTF_8)));
     } catch (IOException _) {

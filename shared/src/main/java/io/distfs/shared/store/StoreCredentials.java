@@ -21,23 +21,13 @@ public record StoreCredentials(String accessKey, String secretKey, String sessio
     this(accessKey, secretKey, "");
   }
 
-  /**
-   * Reads the lines {@code access-key: …} and {@code secret-key: …}, or a file of the AWS tools.
-   *
-   * @throws FsException EINVAL
-   */
-  public static StoreCredentials parse(byte[] file) {
-    StoreCredentials credentials = CredentialsFile.parse(file);
-    credentials.validate();
-    return credentials;
-  }
-
   /** Whether they expire. */
   public boolean isTemporary() {
     return !sessionToken.isEmpty();
   }
 
-  void validate() {
+  /** Throws EINVAL unless each key has a valid form. */
+  public void validate() {
     validateKey(ACCESS_KEY, accessKey, KEY_CHARACTERS_MAX);
     validateKey(SECRET_KEY, secretKey, KEY_CHARACTERS_MAX);
     if (isTemporary()) {

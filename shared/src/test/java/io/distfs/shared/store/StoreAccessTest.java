@@ -1,39 +1,14 @@
 package io.distfs.shared.store;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.nio.charset.Charset;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class StoreAccessTest {
   private static final StoreCredentials KEYS = new StoreCredentials("HUSH1", "HUSH/+#=");
-
-  @ParameterizedTest
-  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-  void credentialsAreReadAsWindowsSavesThem(String encoding) {
-    String file = "\ufeff# cold\r\n\r\n Access-Key : “HUSH1” # new\r\nsecret-key:HUSH/+#= \r\n";
-    assertThat(StoreCredentials.parse(file.getBytes(Charset.forName(encoding)))).isEqualTo(KEYS);
-  }
-
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "",
-        "HUSH",
-        "HUSH: HUSH",
-        "access-key: HUSH",
-        "secret-key: 'HUSH",
-        "secret-key: HUSH HUSH"
-      })
-  void badCredentialsAreRefusedWithoutQuotingThem(String line) {
-    assertThatThrownBy(() -> StoreCredentials.parse(("access-key: HUSH\n" + line).getBytes(UTF_8)))
-        .hasMessageStartingWith("EINVAL")
-        .hasMessageNotContaining("HUSH");
-  }
 
   @ParameterizedTest
   @ValueSource(

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.distfs.backup.bucket.CredentialsFile;
 import io.distfs.integration.harness.FaultyProxy;
 import io.distfs.integration.harness.FaultyProxy.Fault;
 import io.distfs.integration.harness.Ports;
@@ -297,7 +298,7 @@ class ObjectStoreIT {
     static void main(String[] arguments) throws IOException {
       var log = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
       log.setLevel(Level.TRACE);
-      var keys = StoreCredentials.parse(System.in.readAllBytes());
+      var keys = CredentialsFile.parse(System.in.readAllBytes());
       try (var store =
           new S3ObjectStore(
               new StoreAccess(arguments[0], arguments[1], arguments[2], false, "", keys))) {

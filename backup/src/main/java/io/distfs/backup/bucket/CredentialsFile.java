@@ -1,8 +1,11 @@
-package io.distfs.shared.store;
+package io.distfs.backup.bucket;
 
+import io.distfs.server.object.AwsProfiles;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.input.TypedText;
+import io.distfs.shared.store.SecretFile;
+import io.distfs.shared.store.StoreCredentials;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
@@ -18,11 +21,10 @@ import java.util.stream.Stream;
  * variables, the JSON of the command line and the CSV of the console. No message quotes the file.
  * Not thread-safe.
  */
-final class CredentialsFile {
-  private static final int FILE_BYTES_MAX = 64 * 1024;
+public final class CredentialsFile {
   private static final String DEFAULT_PROFILE = "default";
+  private static final String UNKNOWN_LINE = "has an unknown line";
   private static final Pattern COMMENT = Pattern.compile("\\h[#;].*");
-  private static final Pattern SECTION = Pattern.compile("\\[\\h*(?:profile\\h+)?(.*?)\\h*]");
 
   /** After what sh, cmd and PowerShell put before a variable. */
   private static final Pattern ASSIGNMENT =
@@ -56,11 +58,12 @@ final class CredentialsFile {
 
   private CredentialsFile() {}
 
-  /** EINVAL with the cause. The keys are not validated. */
-  static StoreCredentials parse(byte[] bytes) {
-    if (bytes.length > FILE_BYTES_MAX) {
-      throw malformed("is larger than " + FILE_BYTES_MAX + " bytes");
-    }
+  /**
+   * The validated credentials in a file's content.
+   *
+   * @throws FsException EINVAL with the cause
+   */
+  public static StoreCredentials parse(byte[] bytes) {
     CredentialsFile file = new CredentialsFile();
     List<String> lines = SecretFile.lines(bytes);
     if (SecretFile.isJson(lines)) {
@@ -69,14 +72,21 @@ final class CredentialsFile {
         && cells(lines.getFirst()).stream().flatMap(cell -> Field.named(cell).stream()).count()
             > 1) {
       file.readTable(lines);
+    } else if (lines.stream().anyMatch(CredentialsFile::isRestOfWrappedKey)) {
+      throw malformed(UNKNOWN_LINE);
+    } else if (lines.stream().anyMatch(line -> line.startsWith("["))) {
+      file.readProfiles(lines);
     } else {
       file.readAssignments(lines);
     }
     Map<Field, String> keys = file.chosenProfile();
-    return new StoreCredentials(
-        required(keys, Field.ACCESS_KEY),
-        required(keys, Field.SECRET_KEY),
-        keys.getOrDefault(Field.SESSION_TOKEN, ""));
+    StoreCredentials credentials =
+        new StoreCredentials(
+            required(keys, Field.ACCESS_KEY),
+            required(keys, Field.SECRET_KEY),
+            keys.getOrDefault(Field.SESSION_TOKEN, ""));
+    credentials.validate();
+    return credentials;
   }
 
   private void readJson(Map<?, ?> object) {
@@ -106,26 +116,35 @@ final class CredentialsFile {
     return List.of(line.split("[,;\t]", -1));
   }
 
+  private void readProfiles(List<String> lines) {
+    try {
+      AwsProfiles.parse(String.join("\n", lines))
+          .forEach(
+              (profile, settings) -> settings.forEach((name, value) -> put(profile, name, value)));
+    } catch (IllegalArgumentException _) { // its message may quote a key
+      throw malformed(UNKNOWN_LINE);
+    }
+  }
+
   private void readAssignments(List<String> lines) {
-    String profile = DEFAULT_PROFILE;
-    for (String whole : lines) {
-      String line = COMMENT.matcher(whole).replaceFirst("").strip();
-      Matcher section = SECTION.matcher(line);
-      Matcher assignment = ASSIGNMENT.matcher(line);
-      if (section.matches()) {
-        profile = section.group(1);
-      } else if (assignment.matches() && !isWrapped(assignment)) {
-        put(profile, assignment.group(1), assignment.group(2));
-      } else if (!line.startsWith(";") && !line.equals("---") && !line.equals("...")) {
-        throw malformed("has an unknown line");
+    for (String line : lines) {
+      Matcher assignment = ASSIGNMENT.matcher(withoutComment(line));
+      if (assignment.matches()) {
+        put(DEFAULT_PROFILE, assignment.group(1), assignment.group(2));
+      } else if (!line.startsWith(";") && !withoutComment(line).matches("---|\\.\\.\\.")) {
+        throw malformed(UNKNOWN_LINE);
       }
     }
   }
 
+  private static String withoutComment(String line) {
+    return COMMENT.matcher(line).replaceFirst("").strip();
+  }
+
   /** The rest of a key in Base64 that an editor has wrapped would pass for another setting. */
-  private static boolean isWrapped(Matcher assignment) {
-    return assignment.group().matches("[\\p{Alnum}+/]*=+")
-        && Field.named(assignment.group(1)).isEmpty();
+  private static boolean isRestOfWrappedKey(String line) {
+    return withoutComment(line).matches("[\\p{Alnum}+/]*=+")
+        && Field.named(withoutComment(line)).isEmpty();
   }
 
   /** Other settings, such as a region, are ignored. */
