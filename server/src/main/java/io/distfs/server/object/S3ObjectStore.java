@@ -6,11 +6,8 @@ import io.distfs.shared.store.StoreAccess;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -29,6 +26,7 @@ import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 import software.amazon.awssdk.services.s3.model.PutObjectResponse;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
+import software.amazon.awssdk.utils.Md5Utils;
 
 /**
  * A bucket of an S3-compatible store. Thread-safe.
@@ -81,8 +79,7 @@ public final class S3ObjectStore implements ObjectStore {
   public void put(String key, ByteBuffer bytes) {
     // A copy, because an abandoned attempt may outlive the caller's buffer.
     RequestBody body = RequestBody.fromRemainingByteBuffer(bytes.duplicate());
-    String md5 = md5(bytes.duplicate());
-    retries.call("write " + key, () -> putOnce(key, body, md5));
+    retries.call("write " + key, () -> putOnce(key, body));
   }
 
   @Override
@@ -152,7 +149,9 @@ public final class S3ObjectStore implements ObjectStore {
    * second attempt asks first, by "Expect". The others save that round trip, and work with stores
    * that lack the feature.
    */
-  private String putOnce(String key, RequestBody body, String md5) throws IOException {
+  private String putOnce(String key, RequestBody body) throws IOException {
+    // The one checksum that all stores know. Amazon S3 requires one under Object Lock.
+    String md5 = Md5Utils.md5AsBase64(body.contentStreamProvider().newStream());
     var request = PutObjectRequest.builder().bucket(bucket).key(key).contentMD5(md5);
     if (!storageClass.isEmpty() && body.optionalContentLength().orElse(0L) >= CLASSED_BYTES_MIN) {
       request.storageClass(storageClass);
@@ -177,17 +176,6 @@ public final class S3ObjectStore implements ObjectStore {
             .build();
       }
       throw e;
-    }
-  }
-
-  /** The one checksum that all stores know. Amazon S3 requires one under Object Lock. */
-  private static String md5(ByteBuffer bytes) {
-    try {
-      MessageDigest digest = MessageDigest.getInstance("MD5");
-      digest.update(bytes);
-      return Base64.getEncoder().encodeToString(digest.digest());
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("this Java runtime lacks MD5", e);
     }
   }
 

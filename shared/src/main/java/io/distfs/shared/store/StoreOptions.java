@@ -1,6 +1,10 @@
 package io.distfs.shared.store;
 
 import java.net.InetSocketAddress;
+import java.net.MalformedURLException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.net.URL;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -27,8 +31,7 @@ public record StoreOptions(
   /** Below it, the objects that a backup has in flight would outlast the command's patience. */
   private static final long BYTES_PER_SECOND_MIN = 64 << 10;
 
-  private static final Pattern PROXY =
-      Pattern.compile("http://([\\p{Alnum}.-]{1,253}|\\[[\\p{XDigit}:.]{2,45}]):([1-9]\\d{0,4})/?");
+  private static final int HOST_CHARACTERS_MAX = 253;
   private static final int PORT_MAX = 65_535;
   private static final Pattern CLASS = Pattern.compile("[A-Z0-9_]{0,64}");
   private static final Set<String> ARCHIVES = Set.of("GLACIER", "DEEP_ARCHIVE");
@@ -61,11 +64,23 @@ public record StoreOptions(
 
   /** Unresolved; empty unless the proxy is a valid URL. */
   public Optional<InetSocketAddress> proxyAddress() {
-    return Optional.of(PROXY.matcher(proxy))
-        .filter(url -> url.matches() && Integer.parseInt(url.group(2)) <= PORT_MAX)
-        .map(
-            url ->
-                InetSocketAddress.createUnresolved(url.group(1), Integer.parseInt(url.group(2))));
+    try {
+      // Unlike a URI, a URL has a host even if its last label begins with a digit.
+      URL url = new URI(proxy).toURL();
+      String host = url.getHost();
+      int port = url.getPort();
+      boolean isOnlyHostAndPort =
+          proxy.replaceFirst("/$", "").equals("http://" + host + ":" + port);
+      return isOnlyHostAndPort
+              && !host.isEmpty()
+              && host.length() <= HOST_CHARACTERS_MAX
+              && port > 0
+              && port <= PORT_MAX
+          ? Optional.of(InetSocketAddress.createUnresolved(host, port))
+          : Optional.empty();
+    } catch (URISyntaxException | MalformedURLException | IllegalArgumentException _) {
+      return Optional.empty();
+    }
   }
 
   void validate() {
