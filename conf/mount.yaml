@@ -34,7 +34,7 @@
 # How long the kernel caches a directory entry; another mount's rename or unlink may wait this long.
 #entry-timeout: 500ms
 
-# Metadata cache timeout with servers that are too old to grant leases.
+# Accepted and ignored: a mount caches metadata for as long as it holds a lease.
 #cache-timeout: 500ms
 
 # Assume that no other mount uses these files: cache for an hour, and keep locks local.

@@ -377,7 +377,7 @@ public final class MountAssembly {
             config.get(MountKeys.HARD)
                 ? ClientSettings.NO_DEADLINE
                 : config.get(MountKeys.OPERATION_DEADLINE),
-            MountKeys.timeout(config, MountKeys.CACHE_TIMEOUT),
+            MountKeys.timeout(config, MountKeys.ATTRIBUTE_TIMEOUT),
             config.get(MountKeys.BLOCK_CACHE),
             config.get(MountKeys.WRITE_BUFFER),
             Math.toIntExact(config.get(MountKeys.READAHEAD)),

@@ -122,13 +122,13 @@ public final class MountKeys {
           "How long the kernel caches a directory entry; another mount's rename or unlink"
               + " may wait this long.");
 
-  /** Client cache. */
+  /** Leases decide how long the client caches. */
   public static final ConfigKey<Duration> CACHE_TIMEOUT =
       ConfigKey.of(
           "cache-timeout",
           ConfigType.duration(Duration.ZERO, KERNEL_TIMEOUT_MAX),
           "500ms",
-          "Metadata cache timeout with servers that are too old to grant leases.");
+          "Accepted and ignored: a mount caches metadata for as long as it holds a lease.");
 
   /** Whether this is the only mount. */
   public static final ConfigKey<Boolean> UNSHARED =

@@ -8,7 +8,6 @@ import io.distfs.client.journal.StateRecord;
 import io.distfs.client.vfs.ResumableClient;
 import io.distfs.client.vfs.Vfs;
 import io.distfs.client.vfs.Vfs.OpenFile;
-import io.distfs.mount.adapter.BelievedNames;
 import io.distfs.mount.adapter.DirectoryNodes;
 import io.distfs.mount.adapter.FuseSettings;
 import io.distfs.mount.adapter.HandleTable;
@@ -70,8 +69,7 @@ final class Dispatcher implements Workers.Dispatch {
     this.handles = parts.handles();
     this.kernel = parts.kernel();
     this.open = handles.files();
-    BelievedNames names = new BelievedNames(settings.entryTimeout());
-    Beliefs beliefs = parts.kernel().beliefs(names, parts.directories());
+    Beliefs beliefs = parts.kernel().beliefs(parts.directories());
     Replies replies = new Replies(beliefs, parts.lookups(), parts.directories(), vfs::inodeNumber);
     NamelessInodes nameless =
         new NamelessInodes(vfs, parts.kernel(), parts.notifications(), System::nanoTime);
@@ -87,7 +85,7 @@ final class Dispatcher implements Workers.Dispatch {
     this.mapped = new MappedAccess(vfs, settings.mapping(), parts.negotiation());
     this.ioctls = new IoctlOperations(vfs, parts.kernel());
     this.waits = parts.waits();
-    this.locks = new LockOperations(vfs, open, waits, names);
+    this.locks = new LockOperations(vfs, open, waits);
     this.killed = parts.killed();
     this.users = parts.users();
     this.directoryNodes = parts.directories();

@@ -7,7 +7,6 @@ import static io.distfs.mount.direct.KernelStructs.at;
 
 import io.distfs.client.vfs.Vfs;
 import io.distfs.client.vfs.Vfs.OpenFile;
-import io.distfs.mount.adapter.BelievedNames;
 import io.distfs.mount.adapter.HandleTable;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -37,13 +36,11 @@ final class LockOperations {
   private final Vfs vfs;
   private final HandleTable<OpenFile> files;
   private final LockWaits waits;
-  private final BelievedNames names;
 
-  LockOperations(Vfs vfs, HandleTable<OpenFile> files, LockWaits waits, BelievedNames names) {
+  LockOperations(Vfs vfs, HandleTable<OpenFile> files, LockWaits waits) {
     this.vfs = vfs;
     this.files = files;
     this.waits = waits;
-    this.names = names;
   }
 
   void get(Exchange exchange) {
@@ -85,9 +82,6 @@ final class LockOperations {
 
     @Override
     public void lock() {
-      if (!vfs.hasLeases()) { // else nothing is believed that must not be
-        names.lockWanted();
-      }
       vfs.lock(file, lock, wait);
     }
 

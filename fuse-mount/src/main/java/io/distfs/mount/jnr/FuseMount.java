@@ -2,7 +2,6 @@ package io.distfs.mount.jnr;
 
 import io.distfs.client.vfs.Vfs;
 import io.distfs.client.vfs.Vfs.OpenFile;
-import io.distfs.mount.adapter.BelievedNames;
 import io.distfs.mount.adapter.DirectoryNodes;
 import io.distfs.mount.adapter.FuseAdapter;
 import io.distfs.mount.adapter.FuseSettings;
@@ -163,7 +162,7 @@ public final class FuseMount implements FuseAdapter {
 
   private OperationTable operations(Runtime runtime, FuseSettings settings, Vfs vfs) {
     DirectoryNodes directories = kernel.nodes();
-    Beliefs beliefs = kernelFiles.beliefs(new BelievedNames(settings.entryTimeout()), directories);
+    Beliefs beliefs = kernelFiles.beliefs(directories);
     Replies replies = new Replies(fuse, runtime, beliefs, vfs::inodeNumber);
     Callers callers = new Callers(fuse);
     AclChecks acls =

@@ -2,7 +2,6 @@ package io.distfs.mount.pagecache;
 
 import io.distfs.client.call.Waiting;
 import io.distfs.client.vfs.Vfs;
-import io.distfs.mount.adapter.BelievedNames;
 import io.distfs.mount.adapter.DirectoryNodes;
 import io.distfs.mount.adapter.FuseSettings;
 import io.distfs.shared.fs.Attributes;
@@ -19,7 +18,6 @@ public final class Beliefs {
   private final long attributeNanos;
   private final long entryNanos;
   private final boolean unshared;
-  private final BelievedNames names;
   private final ToldNames told;
   private final CachedFiles files;
   private final KernelNotifier kernel;
@@ -31,18 +29,12 @@ public final class Beliefs {
   /** Where it notes the names and sizes that the kernel is told. */
   record Ledgers(ToldNames names, CachedFiles files, KernelNotifier kernel) {}
 
-  Beliefs(
-      Vfs vfs,
-      FuseSettings settings,
-      BelievedNames names,
-      Ledgers ledgers,
-      DirectoryNodes directories) {
+  Beliefs(Vfs vfs, FuseSettings settings, Ledgers ledgers, DirectoryNodes directories) {
     this.directories = directories;
     this.vfs = vfs;
     this.attributeNanos = settings.attributeTimeout().toNanos();
     this.entryNanos = settings.entryTimeout().toNanos();
     this.unshared = settings.unshared();
-    this.names = names;
     this.told = ledgers.names;
     this.files = ledgers.files;
     this.kernel = ledgers.kernel;
@@ -62,7 +54,7 @@ public final class Beliefs {
 
   /** What a thread has looked up or created in the parent node. May wait for a second. */
   public Entry lookedUp(long parent, int thread, Attributes attributes) {
-    return entry(parent, thread, node(parent, thread, attributes), attributes, false);
+    return entry(parent, thread, node(parent, thread, attributes), attributes);
   }
 
   /** As {@link #lookedUp}, for what the kernel must not cache. */
@@ -82,13 +74,13 @@ public final class Beliefs {
     return placement.node();
   }
 
-  /** An entry of a listing, which is always cached: a program that lists files uses them next. */
+  /** An entry of a listing. */
   public Entry listed(long parent, int thread, Attributes attributes) {
     long node =
         isDirectory(attributes)
             ? directories.listed(parent, attributes.inode())
             : directories.ids().node(attributes.inode());
-    return entry(parent, thread, node, attributes, true);
+    return entry(parent, thread, node, attributes);
   }
 
   /** The node that a file handle names, or its parent. */
@@ -100,11 +92,9 @@ public final class Beliefs {
     return new Entry(node, 0, attributeNanos(attributes, nanosWithName(attributes, false)));
   }
 
-  private Entry entry(long parent, int thread, long node, Attributes attributes, boolean isListed) {
-    FileType type = attributes.type();
+  private Entry entry(long parent, int thread, long node, Attributes attributes) {
     boolean isNamed =
-        (isListed || names.isBelieved(type) || vfs.hasLeases())
-            && told.isBelieved(type)
+        told.isBelieved(attributes.type())
             && directories.admitsCaching(directories.ids().inode(parent));
     noteSize(thread, attributes);
     long believed = nanosWithName(attributes, isNamed);
@@ -136,13 +126,9 @@ public final class Beliefs {
     return believedNanos(attributes);
   }
 
-  /** That a name does not exist in a directory. */
+  /** For a negative entry. No recall invalidates one, so only an unshared mount caches it. */
   public long absenceNanos(InodeId parent) {
-    return names.isAbsenceBelieved()
-            && (unshared || !vfs.hasLeases())
-            && directories.admitsCaching(parent)
-        ? entryNanos
-        : 0;
+    return unshared && directories.admitsCaching(parent) ? entryNanos : 0;
   }
 
   private long believedNanos(Attributes attributes) {

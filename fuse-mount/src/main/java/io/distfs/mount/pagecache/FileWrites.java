@@ -222,7 +222,7 @@ final class FileWrites {
    */
   void refreshSize(Vfs.OpenFile handle, CachedFile file, long end, long lockedEnd) {
     long size = vfs.lastKnownSize(handle);
-    if (size > end && file.pages.mayExceedSize(size) && vfs.hasLeases()) {
+    if (size > end && file.pages.mayExceedSize(size)) {
       kernel.raiseSizeOutsideRead(handle.inode(), size, size <= lockedEnd);
     }
   }

@@ -8,7 +8,6 @@ import static io.distfs.mount.adapter.OpenFlags.O_TRUNC;
 import io.distfs.client.vfs.InvalidationListener;
 import io.distfs.client.vfs.Vfs;
 import io.distfs.client.vfs.Vfs.OpenFile;
-import io.distfs.mount.adapter.BelievedNames;
 import io.distfs.mount.adapter.DirectoryNodes;
 import io.distfs.mount.adapter.FuseSettings;
 import io.distfs.mount.adapter.OpenFlags;
@@ -105,9 +104,8 @@ public final class KernelFiles implements AutoCloseable {
   }
 
   /** How long the kernel may cache what it is told. All attributes in responses must pass it. */
-  public Beliefs beliefs(BelievedNames withoutLeases, DirectoryNodes directories) {
-    return new Beliefs(
-        vfs, settings, withoutLeases, new Beliefs.Ledgers(names, files, notifier), directories);
+  public Beliefs beliefs(DirectoryNodes directories) {
+    return new Beliefs(vfs, settings, new Beliefs.Ledgers(names, files, notifier), directories);
   }
 
   /** Opens a file through the Vfs, for {@link #opened}; see {@link RacingOpens#open}. */

@@ -47,7 +47,7 @@ final class RacingOpens {
     try {
       return vfs.open(inode, flags, caller);
     } catch (FsException e) {
-      if (e.errno() != Errno.ESTALE || unshared || !vfs.hasLeases()) {
+      if (e.errno() != Errno.ESTALE || unshared) {
         throw e;
       }
       return vfs.openNameless(inode, flags, caller);

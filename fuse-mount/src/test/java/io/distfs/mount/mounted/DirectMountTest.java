@@ -113,10 +113,20 @@ class DirectMountTest {
     }
   }
 
+  @Test
+  void aSharedMountCachesNoNegativeEntry() throws Exception {
+    try (MountedMemory shared = new MountedMemory(AdapterKind.DIRECT, Duration.ofHours(1))) {
+      Shell.run(shared.root, "! stat made 2>/dev/null");
+      shared.vfs.makeNode(
+          InodeId.ROOT, FileName.of("made"), NewMode.of(0100644), 0, Credentials.ROOT);
+      Shell.run(shared.root, "stat made >/dev/null");
+    }
+  }
+
   /** As the kernel of a mount that is alone believes for an hour. */
   @Test
   void aNameWhoseChangeIsInDoubtIsLookedUpAgain() throws Exception {
-    try (MountedMemory alone = new MountedMemory(AdapterKind.DIRECT, Duration.ofHours(1))) {
+    try (MountedMemory alone = MountedMemory.unshared()) {
       Shell.run(alone.root, "stat made 2>/dev/null && exit 1; mkdir gone; stat gone >/dev/null");
       FileName made = FileName.of("made");
       FileName gone = FileName.of("gone");

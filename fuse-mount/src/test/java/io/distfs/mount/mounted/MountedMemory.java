@@ -34,6 +34,16 @@ final class MountedMemory implements AutoCloseable {
 
   /** A mount for these users: {@code allow_other} or {@code allow_root}. */
   MountedMemory(AdapterKind adapter, Duration timeout, String users) throws IOException {
+    this(adapter, timeout, users, false);
+  }
+
+  /** A direct mount with {@code unshared=true}. */
+  static MountedMemory unshared() throws IOException {
+    return new MountedMemory(AdapterKind.DIRECT, Duration.ofHours(1), "allow_other", true);
+  }
+
+  private MountedMemory(AdapterKind adapter, Duration timeout, String users, boolean unshared)
+      throws IOException {
     root = Files.createTempDirectory("distfs-mount-test");
     FuseSettings settings =
         new FuseSettings(
@@ -44,7 +54,7 @@ final class MountedMemory implements AutoCloseable {
             timeout,
             timeout,
             false,
-            false,
+            unshared,
             new NodeIds(InodeId.ROOT));
     mount =
         switch (adapter) {

@@ -44,7 +44,7 @@ class SchedulerHomeTest {
           // Its threads never end, so the idle time that it passes to the JDK is unused
           "shared.metrics.MeasuredPool",
           // Of the mount's adapters, only the policy for files is simulated
-          "mount.adapter.(BelievedNames|DirectoryNodes|KilledCallers|NotificationPool|ProcessIds).*",
+          "mount.adapter.(DirectoryNodes|KilledCallers|NotificationPool|ProcessIds).*",
           "mount.adapter.ProcReads.*",
           // Commands, and what only they use
           "server.(command|setup|recovery)..*",

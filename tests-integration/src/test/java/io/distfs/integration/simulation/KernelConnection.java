@@ -3,7 +3,6 @@ package io.distfs.integration.simulation;
 import io.distfs.client.call.Waiting;
 import io.distfs.client.vfs.InvalidationListener;
 import io.distfs.client.vfs.Vfs;
-import io.distfs.mount.adapter.BelievedNames;
 import io.distfs.mount.adapter.DirectoryNodes;
 import io.distfs.mount.adapter.FuseSettings;
 import io.distfs.mount.adapter.NodeIds;
@@ -83,7 +82,7 @@ final class KernelConnection implements KernelCache, PageCallers {
             new KernelFiles.Kernel(
                 this, this, Scheduler.current().newThreadPerTaskExecutor(), linux.mapsUncached));
     this.listener = files.listener();
-    this.beliefs = files.beliefs(new BelievedNames(TIMEOUT), new DirectoryNodes(settings));
+    this.beliefs = files.beliefs(new DirectoryNodes(settings));
   }
 
   boolean knows(InodeId inode) {
