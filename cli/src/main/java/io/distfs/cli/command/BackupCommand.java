@@ -16,7 +16,6 @@ import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.StorageClass;
 import io.distfs.shared.id.InodeId;
-import io.distfs.shared.message.FeatureLevel;
 import io.distfs.shared.store.BackupId;
 import io.distfs.shared.store.ClusterKey;
 import java.io.IOException;
@@ -70,11 +69,6 @@ final class BackupCommand {
       BackupProgress progress,
       StoreWork work)
       throws IOException {
-    if (admin.clusterState().local().level() < FeatureLevel.RESILIENCE) {
-      throw new IOException(
-          "backups need feature level %d; upgrade all servers, then run 'distfs upgrade --now'"
-              .formatted(FeatureLevel.RESILIENCE));
-    }
     try (var store = new BackupClient(admin, name, key, progress::notice)) {
       return work.run(store);
     }

@@ -16,7 +16,6 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.setting.Setting;
 import io.distfs.shared.store.StoreStatus;
 import io.distfs.shared.wire.DirectoryAttribute;
-import io.distfs.shared.wire.LayoutAttribute;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -59,27 +58,21 @@ final class InfoCommand implements Callable<Integer> {
     InodeId inode = MountServices.inode(path);
     List<HostPort> servers = options.servers(path);
     if (!options.namesServers()) {
-      Optional<AdminClient.FileLayout> located =
-          MountedFile.layout(path, LayoutAttribute.LOCATED_PREFIX);
+      Optional<AdminClient.FileLayout> located = MountedFile.layout(path);
       if (located.isPresent()) {
         Path directory =
             Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)
                 ? path
                 : path.toAbsolutePath().resolveSibling(".");
-        return view(
-            located.get(), classIn(new MountedDirectory(directory, inode).attribute()), true);
-      }
-      Optional<AdminClient.FileLayout> older = MountedFile.layout(path, LayoutAttribute.PREFIX);
-      if (older.isPresent()) {
-        return view(older.get(), null, false);
+        return view(located.get(), classIn(new MountedDirectory(directory, inode).attribute()));
       }
     }
     try (AdminClient client = options.client(servers)) {
-      return view(client.layout(inode), classIn(client.settings(inode)), true);
+      return view(client.layout(inode), classIn(client.settings(inode)));
     }
   }
 
-  private FileView view(AdminClient.FileLayout layout, @Nullable String setting, boolean isLocated)
+  private FileView view(AdminClient.FileLayout layout, @Nullable String setting)
       throws IOException {
     boolean hasObjects =
         layout.blocks().values().stream()
@@ -90,7 +83,7 @@ final class InfoCommand implements Callable<Integer> {
         layout.attributes(),
         layout.segments(),
         layout.blocks(),
-        new LocationView(setting, isLocated, store -> prefixes.getOrDefault(store.name(), "")));
+        new LocationView(setting, store -> prefixes.getOrDefault(store.name(), "")));
   }
 
   /** Only the leader knows them, and it does not talk to every user. */

@@ -2,13 +2,11 @@ package io.distfs.cli.command;
 
 import io.distfs.cli.place.MountServices;
 import io.distfs.cli.place.Mounts;
-import io.distfs.client.admin.AdminClient;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SnapshotIds;
 import io.distfs.shared.maintenance.JobRequest;
 import io.distfs.shared.maintenance.Operation;
-import io.distfs.shared.message.FeatureLevel;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -50,19 +48,7 @@ final class MigrateCommand implements Callable<Integer> {
             now ? Operation.MIGRATE_NOW : Operation.MIGRATE,
             ThreadLocalRandom.current().nextLong(),
             real == null ? 0 : inode(real).value());
-    try (AdminClient client = options.client(servers)) {
-      requireEnabled(client);
-    }
     return maintenance.run(options, servers, Operation.MIGRATE, client -> client.poll(request));
-  }
-
-  /** For all commands of storage classes. */
-  static void requireEnabled(AdminClient client) throws IOException {
-    if (client.clusterState().local().level() < FeatureLevel.RESILIENCE) {
-      throw new IOException(
-          "storage classes need feature level %d; upgrade all servers, then run 'distfs upgrade --now'"
-              .formatted(FeatureLevel.RESILIENCE));
-    }
   }
 
   private static InodeId inode(Path file) throws IOException {

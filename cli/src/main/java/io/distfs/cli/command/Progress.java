@@ -59,8 +59,6 @@ final class Progress {
   /** Whoever stops or replaces one server after the other goes by this. */
   private static boolean hasAllCopies(ClusterState.Local leader) {
     RepairStatus repair = leader.repair();
-    return repair == null
-        ? leader.level() < ClusterState.Local.REPAIRS // else it has not looked yet
-        : repair.isWhole();
+    return repair != null && repair.isWhole(); // null until the leader has counted
   }
 }

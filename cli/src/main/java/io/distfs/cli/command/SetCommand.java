@@ -7,7 +7,6 @@ import io.distfs.client.admin.AdminSession;
 import io.distfs.client.admin.MaintenanceClient;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.StorageClass;
-import io.distfs.shared.message.FeatureLevel;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Result;
 import io.distfs.shared.setting.Setting;
@@ -91,10 +90,6 @@ final class SetCommand implements Callable<Integer> {
     if (values.keySet().stream().anyMatch(Setting::isCachedByMounts)) {
       Thread.sleep(Setting.CACHE_TIME.minusNanos(System.nanoTime() - changedNanos));
     }
-    if (values.getOrDefault(Setting.COMPRESSION, Setting.OFF) > Setting.OFF) {
-      options.tell(
-          "Data written from now on is compressed. Mounts older than 0.2.0 cannot read it.");
-    }
     if (values.getOrDefault(Setting.CLASS, Setting.OFF) > Setting.OFF) {
       advice(directory, values).warnings().forEach(options::tell);
     }
@@ -114,11 +109,6 @@ final class SetCommand implements Callable<Integer> {
         throw new IOException(
             "only an administrator may change backups; run this as root on the host of a running server");
       }
-      if (client.clusterState().local().level() < FeatureLevel.SCALE) {
-        throw new IOException(
-            "scheduled backups need feature level %d; upgrade all servers, then run 'distfs upgrade --now'"
-                .formatted(FeatureLevel.SCALE));
-      }
       options.tell(
           StoresCommand.await(
               options, directory.servers(), new StoreRequest.Schedule(directory.inode(), values)));
@@ -135,8 +125,6 @@ final class SetCommand implements Callable<Integer> {
     } catch (FsException e) {
       String reason =
           switch (e.errno()) {
-            case EBADMSG, EOPNOTSUPP ->
-                "the feature level is not enabled; upgrade all servers, then run 'distfs upgrade --now'";
             case EROFS -> session.metadata().isReadOnly() ? e.detail() : "snapshots are read-only";
             case ESTALE -> "the directory was removed";
             case ENODEV -> throw new IOException(advice(directory, change.values()).refusal(), e);

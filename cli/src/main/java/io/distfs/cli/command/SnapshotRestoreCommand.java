@@ -110,7 +110,7 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
       if (plan.hasQuotas()) {
         plan.check(names, _ -> {});
       }
-      TreeRestore.passQuotas(access, session.level());
+      TreeRestore.passQuotas(access);
     } catch (FsException e) {
       Scope scope = session.metadata().scope();
       if (MetadataClient.isRefusal(e)

@@ -61,7 +61,6 @@ final class StoresCommand implements Callable<Integer> {
   }
 
   private static StorageUsage usage(AdminClient client) throws IOException, InterruptedException {
-    MigrateCommand.requireEnabled(client);
     return LeaderRetry.get(() -> new MaintenanceClient(client).status().storage());
   }
 
@@ -78,7 +77,6 @@ final class StoresCommand implements Callable<Integer> {
   static String await(ClusterOptions options, List<HostPort> servers, StoreRequest request)
       throws IOException {
     try (AdminClient client = options.client(servers)) {
-      MigrateCommand.requireEnabled(client);
       JobProgress end =
           MaintenanceOptions.watch(options, new MaintenanceClient(client), poll(request))
               .await(null);

@@ -156,14 +156,12 @@ final class TrashCommand {
       try (AdminSession session = options.session(root, "distfs trash empty")) {
         Result _ = session.change(new Mutation.Trash(new TrashChange.Empty(age.toSeconds())));
       } catch (FsException e) {
-        String reason =
-            switch (e.errno()) {
-              case EBADMSG, EOPNOTSUPP ->
-                  "the feature level is not enabled; upgrade all servers, then run 'distfs upgrade --now'";
-              case EBUSY -> "it is being emptied already; 'distfs status' shows when that is done";
-              default -> throw e;
-            };
-        throw new IOException("cannot empty the trash: " + reason, e);
+        if (e.errno() != Errno.EBUSY) {
+          throw e;
+        }
+        throw new IOException(
+            "cannot empty the trash: it is being emptied already; 'distfs status' shows when that is done",
+            e);
       }
     }
 

@@ -3,8 +3,6 @@ package io.distfs.cli.command;
 import io.distfs.cli.view.Units;
 import io.distfs.client.admin.AdminSession;
 import io.distfs.client.tree.QuotaListing;
-import io.distfs.shared.error.Errno;
-import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Answer;
@@ -18,7 +16,6 @@ import io.distfs.shared.setting.Setting;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
 
 /** What the commands for usage and quotas request of the servers. */
 final class UsageRequests {
@@ -49,7 +46,7 @@ final class UsageRequests {
   /** Starts counting if need be, and waits for exact totals. */
   Answer.Usage counted(InodeId directory) throws InterruptedException {
     for (int polls = 1; ; polls++) {
-      Answer.Usage usage = ask(new Query.GetUsage(directory));
+      Answer.Usage usage = (Answer.Usage) session.metadata().query(new Query.GetUsage(directory));
       if (!usage.isEnabled()) {
         change(new Mutation.CountUsage());
       } else if (usage.inodesToCount() == 0) {
@@ -78,28 +75,10 @@ final class UsageRequests {
   }
 
   List<QuotaStatus> quotas() {
-    return explained(() -> QuotaListing.all(session.metadata()::query));
+    return QuotaListing.all(session.metadata()::query);
   }
 
   void change(Mutation mutation) {
-    Result _ = explained(() -> session.change(mutation));
-  }
-
-  private Answer.Usage ask(Query query) {
-    return (Answer.Usage) explained(() -> session.metadata().query(query));
-  }
-
-  private static <T> T explained(Supplier<T> request) {
-    try {
-      return request.get();
-    } catch (FsException e) {
-      if (e.errno() == Errno.EBADMSG || e.errno() == Errno.EOPNOTSUPP) {
-        throw new FsException(
-            Errno.EOPNOTSUPP,
-            "the feature level for quotas is not enabled; upgrade all servers, then run 'distfs upgrade --now'",
-            e);
-      }
-      throw e;
-    }
+    Result _ = session.change(mutation);
   }
 }

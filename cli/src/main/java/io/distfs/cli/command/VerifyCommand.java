@@ -14,7 +14,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
@@ -54,9 +53,7 @@ final class VerifyCommand implements Callable<Integer> {
     try {
       view.lost(client.lostFiles());
     } catch (FsException e) {
-      options.tell(
-          "distfs: warning: cannot list all files with lost data: "
-              + (e.errno() == Errno.EBADMSG ? "upgrade the servers" : e.detail()));
+      options.tell("distfs: warning: cannot list all files with lost data: " + e.detail());
     }
   }
 
@@ -70,13 +67,11 @@ final class VerifyCommand implements Callable<Integer> {
     return routes;
   }
 
-  /** All servers as of one entry; without a leader, or of the first version, each as it is now. */
+  /** All servers as of one entry; without a leader, each as it is now. */
   private static Function<HostPort, VerifyReport> check(AdminClient client) {
     try {
-      OptionalLong marked = client.mark();
-      if (marked.isPresent()) {
-        return server -> client.verify(server, marked.getAsLong());
-      }
+      long marked = client.mark().orElseThrow();
+      return server -> client.verify(server, marked);
     } catch (FsException e) {
       if (e.errno() != Errno.EHOSTDOWN) {
         throw e;

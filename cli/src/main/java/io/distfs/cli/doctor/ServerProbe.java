@@ -69,7 +69,7 @@ final class ServerProbe implements AutoCloseable {
       long received = Math.max(sent, System.currentTimeMillis());
       return new Result(state, clock - Math.clamp(clock, sent, received));
     } catch (FsException e) {
-      if (e.errno() != Errno.EOPNOTSUPP && e.errno() != Errno.EPERM) {
+      if (e.errno() != Errno.EPERM) {
         throw e;
       }
       return new Result(state, null);

@@ -58,7 +58,7 @@ public record MountControl(LocalMount mount) {
           Errno.ENOENT,
           "the mount has no control socket "
               + socket
-              + ": it is of an older version, runs in a container, or could not create it (see its log)");
+              + ": it runs in a container, or could not create it (see its log)");
     }
     return AdminCall.ask(socket, rpc, request, limit);
   }

@@ -118,10 +118,6 @@ public final class MountServices {
       return;
     }
     Errno errno = Errno.of(LibC.errno(LibC.state()));
-    throw new FsException(
-        errno,
-        errno == Errno.EOPNOTSUPP || errno == Errno.EBADMSG || errno == Errno.ENODATA
-            ? "this needs version 0.3.0 on the mount and on all servers, and 'distfs upgrade'"
-            : path + ": " + errno.words());
+    throw new FsException(errno, path + ": " + errno.words());
   }
 }

@@ -36,11 +36,8 @@ public final class MountedFile {
 
   private MountedFile() {}
 
-  /**
-   * Where a file lies; nothing where the mount does not tell: an older one, or no right to read.
-   * The prefix is one of {@link LayoutAttribute}.
-   */
-  public static Optional<FileLayout> layout(Path path, String prefix) throws IOException {
+  /** Where a file lies; nothing if the mount does not tell. */
+  public static Optional<FileLayout> layout(Path path) throws IOException {
     if (!Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
       return Optional.of(new FileLayout(withoutContent(path), List.of(), Map.of()));
     }
@@ -49,7 +46,7 @@ public final class MountedFile {
             path, UserDefinedFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
     FileMap map;
     try {
-      map = ask(view, prefix + 0);
+      map = ask(view, LayoutAttribute.LOCATED_PREFIX + 0);
     } catch (AccessDeniedException e) {
       throw e;
     } catch (FileSystemException e) {
@@ -60,7 +57,7 @@ public final class MountedFile {
     map.blocks().forEach(block -> blocks.put(block.block(), block));
     long at = map.end();
     while (at < map.attributes().size() && at > 0) {
-      FileMap next = ask(view, prefix + at);
+      FileMap next = ask(view, LayoutAttribute.LOCATED_PREFIX + at);
       segments.addAll(next.segments());
       next.blocks().forEach(block -> blocks.put(block.block(), block));
       at = next.end() > at ? next.end() : Long.MAX_VALUE;

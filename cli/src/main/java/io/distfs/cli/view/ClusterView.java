@@ -141,8 +141,7 @@ public final class ClusterView {
   private String copies() {
     RepairView repair = repair();
     if (repair == null) {
-      boolean isCounted = state.local().level() >= ClusterState.Local.REPAIRS;
-      return isCounted && !state.reports().isEmpty() ? "being counted" : "";
+      return state.reports().isEmpty() ? "" : "being counted";
     }
     String silent =
         state.map().servers().stream()

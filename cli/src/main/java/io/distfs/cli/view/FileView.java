@@ -109,7 +109,7 @@ public record FileView(
     json.put("storedBytes", storedBytes());
     json.put("inlineBytes", inlineBytes());
     json.put("class", locations.setting());
-    json.put("classBytes", locations.isLocated() ? classBytes() : null);
+    json.put("classBytes", classBytes());
     List<Map<String, @Nullable Object>> list = new ArrayList<>();
     segments.forEach(segment -> list.add(segmentJson(segment)));
     json.put("segments", list);

@@ -16,11 +16,10 @@ import org.jspecify.annotations.Nullable;
  * The storage classes in {@code distfs info}. Immutable.
  *
  * @param setting the file's {@code class}; null if it is not known
- * @param isLocated false through an older mount, which shows moved blocks as replicated ones
  * @param prefixes what precedes the names of a store's objects
  */
 public record LocationView(
-    @Nullable String setting, boolean isLocated, Function<StorageClass.InStore, String> prefixes) {
+    @Nullable String setting, Function<StorageClass.InStore, String> prefixes) {
   /** The present class of a block, or of inline data. */
   static String classOf(@Nullable BlockInfo block) {
     return block == null ? "inline" : block.location().storageClass().toString();
@@ -48,7 +47,7 @@ public record LocationView(
 
   /** Adds the fields of one segment. */
   void addTo(Map<String, @Nullable Object> json, @Nullable BlockInfo block) {
-    json.put("class", isLocated ? classOf(block) : null);
+    json.put("class", classOf(block));
     if (block != null && block.location() instanceof Location.Coded(Stripe stripe)) {
       json.put(
           "shards",

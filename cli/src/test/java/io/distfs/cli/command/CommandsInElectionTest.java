@@ -79,19 +79,8 @@ final class CommandsInElectionTest {
   }
 
   @Test
-  void serverThatIsCountedAliveIsNotReportedDown() {
-    server.then(server.leading(ScriptedServer.LEVEL, 4_900));
-    server.respond(
-        MessageKind.HEALTH,
-        () -> ScriptedServer.healthOf(server.leading(ScriptedServer.LEVEL, 5_100)));
-
-    assertSucceeds("status", "3 alive of 3", "health    ok");
-  }
-
-  @Test
   void serverThatIsCountedDeadIsReportedDown() {
     server.then(server.leading(ScriptedServer.LEVEL, 9_000));
-    server.respond(MessageKind.HEALTH, () -> ScriptedServer.healthOf(server.healthy()));
 
     ScriptedServer.Result result = server.distfs("status");
 
@@ -131,7 +120,7 @@ final class CommandsInElectionTest {
           return UpgradeCodec.encodePlan(new LevelPlan(next, 1));
         });
 
-    assertSucceeds("upgrade --now", "All 3 servers run 0.3.0, and all its features are enabled");
+    assertSucceeds("upgrade --now", "All 3 servers run 0.4.0, and all its features are enabled");
   }
 
   @Test
@@ -140,7 +129,7 @@ final class CommandsInElectionTest {
     server.respond(
         MessageKind.UPGRADE, () -> UpgradeCodec.encodePlan(new LevelPlan(ScriptedServer.LEVEL, 0)));
 
-    assertSucceeds("upgrade --now", "All 3 servers run 0.3.0,");
+    assertSucceeds("upgrade --now", "All 3 servers run 0.4.0,");
   }
 
   @Test

@@ -9,6 +9,7 @@ import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.ClusterState;
+import io.distfs.shared.message.FeatureLevel;
 import io.distfs.shared.message.RepairStatus;
 import io.distfs.shared.message.ServerReport;
 import io.distfs.shared.message.WaitingServer;
@@ -32,7 +33,12 @@ final class ProgressTest {
       reports.add(new ClusterState.Member(report, ageMillis));
     }
     ClusterMap map = new ClusterMap(new ClusterId(new UUID(1, 2)), 1, Timestamp.EPOCH, 1, servers);
-    return new ClusterState(map, new ServerId(1), new ServerId(1), reports);
+    return new ClusterState(
+        map, new ServerId(1), new ServerId(1), reports, local(new RepairStatus(0, 0, 0, 0, 0)));
+  }
+
+  private static ClusterState.Local local(@Nullable RepairStatus repair) {
+    return new ClusterState.Local(FeatureLevel.HIGHEST, null, "/admin", repair);
   }
 
   @Test
@@ -44,9 +50,8 @@ final class ProgressTest {
 
   private static ClusterState repairing(@Nullable RepairStatus repair) {
     ClusterState state = state(1, 5, 5);
-    ClusterState.Local local =
-        new ClusterState.Local(ClusterState.Local.REPAIRS, null, "/admin", repair);
-    return new ClusterState(state.map(), state.answering(), state.leader(), state.reports(), local);
+    return new ClusterState(
+        state.map(), state.answering(), state.leader(), state.reports(), local(repair));
   }
 
   @Test

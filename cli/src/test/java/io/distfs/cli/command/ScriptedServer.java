@@ -5,12 +5,12 @@ import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Timestamp;
-import io.distfs.shared.health.Health;
-import io.distfs.shared.health.Observations;
+import io.distfs.shared.health.ClusterSummary;
 import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.maintenance.MaintenanceStatus;
 import io.distfs.shared.message.ClusterState;
+import io.distfs.shared.message.FeatureLevel;
 import io.distfs.shared.message.Program;
 import io.distfs.shared.message.RepairStatus;
 import io.distfs.shared.message.ServerReport;
@@ -24,8 +24,8 @@ import io.distfs.shared.transport.RequestHandler;
 import io.distfs.shared.transport.Responder;
 import io.distfs.shared.transport.TransportServer;
 import io.distfs.shared.wire.ClusterCodec;
-import io.distfs.shared.wire.HealthCodec;
 import io.distfs.shared.wire.MaintenanceCodec;
+import io.distfs.shared.wire.SummaryCodec;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.ByteBuffer;
@@ -43,12 +43,12 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Server 1 of a cluster of three, which responds as 0.3.0 does. It goes through a script of states,
- * one for each {@code CLUSTER} request, and stays in the last. Thread-safe.
+ * Server 1 of a cluster of three. It goes through a script of states, one for each {@code CLUSTER}
+ * request, and stays in the last. Thread-safe.
  */
 final class ScriptedServer implements AutoCloseable {
   static final ServerId SELF = new ServerId(1);
-  static final int LEVEL = 8;
+  static final int LEVEL = FeatureLevel.SCALE;
 
   private final HostPort address = FreePort.next();
   private final ClusterMap map;
@@ -102,7 +102,7 @@ final class ScriptedServer implements AutoCloseable {
   }
 
   static ByteBuffer healthOf(ClusterState state) {
-    return HealthCodec.encodeReport(Health.evaluate(state, List.of(), Observations.NONE));
+    return SummaryCodec.encode(ClusterSummary.of(state, List.of()), SummaryCodec.encodeRequest());
   }
 
   /** Adds states to the script. */
@@ -125,7 +125,7 @@ final class ScriptedServer implements AutoCloseable {
     for (ServerInfo server : map.servers()) {
       ServerReport report =
           new ServerReport(server.id(), 1, 0, 0, 5, 0, false)
-              .withProgram(new Program(level, "0.3.0"), null);
+              .withProgram(new Program(level, "0.4.0"), null);
       reports.add(new ClusterState.Member(report, server.id().value() == 3 ? ageMillisOfThird : 0));
     }
     return new ClusterState(map, SELF, SELF, reports, local(level));

@@ -16,6 +16,7 @@ import io.distfs.shared.id.SessionId;
 import io.distfs.shared.maintenance.Activity;
 import io.distfs.shared.message.AwaitedMount;
 import io.distfs.shared.message.ClusterState;
+import io.distfs.shared.message.FeatureLevel;
 import io.distfs.shared.message.RepairStatus;
 import io.distfs.shared.message.ServerObservation;
 import io.distfs.shared.message.ServerReport;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
 final class ClusterViewTest {
   private static final ServerId ONE = new ServerId(1);
   private static final ServerId TWO = new ServerId(2);
+  private static final RepairStatus WHOLE = new RepairStatus(0, 0, 0, 0, 0);
   private static final ClusterMap MAP =
       new ClusterMap(
           new ClusterId(new UUID(1, 2)),
@@ -50,15 +52,20 @@ final class ClusterViewTest {
     return new ClusterState.Member(new ServerReport(id, 2048, 1024, 3, 99, 0, diskFull), ageMillis);
   }
 
+  private static ClusterState state(@Nullable ServerId leader, List<ClusterState.Member> reports) {
+    var local =
+        new ClusterState.Local(FeatureLevel.HIGHEST, null, "/admin", leader == null ? null : WHOLE);
+    return new ClusterState(MAP, ONE, leader, reports, local);
+  }
+
   private static ClusterView view(@Nullable ServerId leader, ClusterState.Member... reports) {
-    return new ClusterView(new ClusterState(MAP, ONE, leader, List.of(reports)));
+    return new ClusterView(state(leader, List.of(reports)));
   }
 
   @Test
   void statusDoesNotSayOkBesideAFindingOfHealth() {
     HealthCheck full = new HealthCheck("SPACE_FULL", Severity.CRITICAL, "1 % free", "add some");
-    ClusterState state =
-        new ClusterState(MAP, ONE, ONE, List.of(report(ONE, 10), report(TWO, 900)));
+    ClusterState state = state(ONE, List.of(report(ONE, 10), report(TWO, 900)));
     ClusterView view = new ClusterView(state, List.of(), new HealthReport(List.of(full)));
 
     assertThat(view.statusText()).endsWith("health    critical\n  1 % free: add some\n");

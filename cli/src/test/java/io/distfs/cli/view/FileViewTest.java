@@ -36,7 +36,7 @@ class FileViewTest {
       BlockId id = new BlockId(i);
       blocks.put(id, new BlockInfo(id, LENGTH, 0, servers, 2));
     }
-    return new FileView("f", attributes(), segments, blocks, new LocationView(null, true, _ -> ""));
+    return new FileView("f", attributes(), segments, blocks, new LocationView(null, _ -> ""));
   }
 
   private static Attributes attributes() {
@@ -60,11 +60,7 @@ class FileViewTest {
   void pathCannotControlTheTerminal() {
     assertThat(
             new FileView(
-                    "a\033[2J",
-                    attributes(),
-                    List.of(),
-                    Map.of(),
-                    new LocationView(null, true, _ -> ""))
+                    "a\033[2J", attributes(), List.of(), Map.of(), new LocationView(null, _ -> ""))
                 .text(false))
         .doesNotContain("\033");
   }

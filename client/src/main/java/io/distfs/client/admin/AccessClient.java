@@ -35,7 +35,7 @@ public final class AccessClient implements AutoCloseable {
 
   /** Makes a token, whose secret nobody tells a second time. */
   public Token newToken(AdminRequest.MakeToken request) {
-    return switch (request.scope() == null ? ask(request) : askAtLevel16(request, "scoped keys")) {
+    return switch (ask(request)) {
       case AdminAnswer.NewToken made -> made.token();
       case AdminAnswer other -> throw unexpected(other);
     };
@@ -60,16 +60,10 @@ public final class AccessClient implements AutoCloseable {
   /** The scopes of all tokens or all keys that have one, by their numbers. */
   public Map<Integer, ScopeInfo> scopes(boolean ofTokens) {
     SortedMap<Integer, ScopeInfo> all = new TreeMap<>();
-    try {
-      while (ask(new AdminRequest.ListScopes(ofTokens, all.isEmpty() ? 0 : all.lastKey()))
-              instanceof AdminAnswer.Scopes(var page)
-          && !page.isEmpty()) {
-        all.putAll(page);
-      }
-    } catch (FsException e) {
-      if (e.errno() != Errno.EBADMSG) { // from a leader that is older than scopes, and so has none
-        throw e;
-      }
+    while (ask(new AdminRequest.ListScopes(ofTokens, all.isEmpty() ? 0 : all.lastKey()))
+            instanceof AdminAnswer.Scopes(var page)
+        && !page.isEmpty()) {
+      all.putAll(page);
     }
     return all;
   }
@@ -104,26 +98,10 @@ public final class AccessClient implements AutoCloseable {
 
   /** The first entries of the audit log whose numbers are above this one. */
   public AdminAnswer.Audit audit(long after) {
-    return switch (askAtLevel16(new AdminRequest.ListAudit(after), "audit log")) {
+    return switch (ask(new AdminRequest.ListAudit(after))) {
       case AdminAnswer.Audit page -> page;
       case AdminAnswer other -> throw unexpected(other);
     };
-  }
-
-  private AdminAnswer askAtLevel16(AdminRequest request, String feature) {
-    try {
-      return ask(request);
-    } catch (FsException e) {
-      if (e.errno() != Errno.EBADMSG) {
-        throw e;
-      }
-      throw new FsException(
-          Errno.EOPNOTSUPP,
-          "the leader's version has no "
-              + feature
-              + "; upgrade all servers, then run 'distfs upgrade --now'",
-          e);
-    }
   }
 
   /** Takes a key's rights away. */

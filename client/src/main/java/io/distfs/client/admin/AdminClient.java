@@ -15,7 +15,6 @@ import io.distfs.shared.fs.FileMap;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.FilesystemStatistics;
 import io.distfs.shared.fs.Segment;
-import io.distfs.shared.health.ClusterSummary;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.inspect.DiskSurvey;
@@ -28,7 +27,6 @@ import io.distfs.shared.message.VerifyQuestion;
 import io.distfs.shared.message.VerifyReport;
 import io.distfs.shared.runtime.Futures;
 import io.distfs.shared.runtime.RetryPolicy;
-import io.distfs.shared.status.SummaryQuery;
 import io.distfs.shared.transport.AdminRpcs;
 import io.distfs.shared.transport.ClientTls;
 import io.distfs.shared.transport.ClusterRpcs;
@@ -205,7 +203,7 @@ public final class AdminClient implements AutoCloseable {
    * Marks an entry of the log, as of which each server checks its metadata, whatever changes
    * meanwhile.
    *
-   * @return its index; none if the servers are of the first version, and cannot do that
+   * @return its index, which is always present
    * @throws FsException EHOSTDOWN if there is no leader
    */
   public OptionalLong mark() {
@@ -277,16 +275,8 @@ public final class AdminClient implements AutoCloseable {
 
   /** How many deleted snapshots still hold space. */
   public int snapshotsDeleting() {
-    try {
-      return ((Answer.Snapshots)
-              query(new Query.ListSnapshots(InodeId.ROOT, false, Long.MAX_VALUE)))
-          .deleting();
-    } catch (FsException e) {
-      if (e.errno() != Errno.EBADMSG) {
-        throw e;
-      }
-      return 0; // the leader is older than snapshots
-    }
+    return ((Answer.Snapshots) query(new Query.ListSnapshots(InodeId.ROOT, false, Long.MAX_VALUE)))
+        .deleting();
   }
 
   /** The settings in effect for a directory. */
@@ -325,11 +315,7 @@ public final class AdminClient implements AutoCloseable {
     rpc.close();
   }
 
-  /**
-   * Internal: the paths of all files, also in snapshots, with a block that has no good replica.
-   *
-   * @throws FsException EBADMSG if the leader is older than 0.3.0
-   */
+  /** Internal: the paths of all files, also in snapshots, with a block that has no good replica. */
   public SortedSet<String> lostFiles() {
     SortedSet<String> paths = new TreeSet<>();
     ByteString position = ByteString.EMPTY;
@@ -398,12 +384,6 @@ public final class AdminClient implements AutoCloseable {
 
   <Q, R> R ask(HostPort server, Rpc<Q, R> type, Q request) {
     return call(server, type, request, limit(server));
-  }
-
-  /** One server's view, whether it leads or not. */
-  ClusterSummary summaryOf(HostPort server) {
-    prepareFor(List.of(server));
-    return new SummaryQuery((kind, request) -> rpc.ask(server, kind, request, limit(server))).ask();
   }
 
   private static Duration limit(HostPort server) {

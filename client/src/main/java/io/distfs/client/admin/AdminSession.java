@@ -21,7 +21,6 @@ import io.distfs.shared.message.Need;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.message.Result;
 import io.distfs.shared.runtime.RetryPolicy;
-import io.distfs.shared.transport.ClusterRpcs;
 import io.distfs.shared.transport.Identity;
 import io.distfs.shared.transport.MetadataRpcs;
 import io.distfs.shared.transport.NettyRpcClient;
@@ -144,13 +143,6 @@ public final class AdminSession implements AutoCloseable {
     }
   }
 
-  /** The cluster's feature level. */
-  public int level() {
-    return rpc.ask(require(awaitLeader()), ClusterRpcs.CLUSTER, Empty.MESSAGE, FLUSH_LIMIT)
-        .local()
-        .level();
-  }
-
   /** After so long without a keep-alive, a mount's session is stale. */
   int sessionMillis() {
     return rpc.ask(
@@ -167,9 +159,8 @@ public final class AdminSession implements AutoCloseable {
    * @return mounts that have not responded within 10 s, or are stale; empty if all have flushed
    */
   public List<AwaitedMount> flushMounts() {
-    Set<Errno> retried = EnumSet.complementOf(EnumSet.of(Errno.EOPNOTSUPP));
     return AdminRetries.atLeader(
-        new RetryPolicy(retried, Duration.ZERO, RetryPolicy.NO_LIMIT),
+        new RetryPolicy(EnumSet.allOf(Errno.class), Duration.ZERO, RetryPolicy.NO_LIMIT),
         this::awaitLeader,
         (leader, _) -> flushMountsAt(leader),
         (_, attempt) -> attempt < FLUSH_ATTEMPTS_MAX);

@@ -58,7 +58,6 @@ public final class BackupClient implements BackupStore, AutoCloseable {
   private final Consumer<String> onNotice;
   private final List<Path> sockets;
   private final long index;
-  private final boolean hasNotes;
   private final AdminCaller caller;
   private volatile int socket;
   private volatile Duration outageMax = FIRST_OUTAGE_MAX;
@@ -86,7 +85,7 @@ public final class BackupClient implements BackupStore, AutoCloseable {
           "backups need an admin socket; run this as root on the host of a running server");
     }
     index = state().index();
-    hasNotes = admin.clusterState().local().level() >= FeatureLevel.SCALE;
+    FeatureLevel.requireSupported(admin.clusterState().local().level());
     caller = new AdminCaller();
   }
 
@@ -103,17 +102,13 @@ public final class BackupClient implements BackupStore, AutoCloseable {
 
   @Override
   public List<BackupNote> notes() {
-    return hasNotes
-        ? outlast(OUTAGE_MAX, () -> admin.askSocket(AdminRpcs.BACKUP_NOTES, Empty.MESSAGE))
-        : List.of();
+    return outlast(OUTAGE_MAX, () -> admin.askSocket(AdminRpcs.BACKUP_NOTES, Empty.MESSAGE));
   }
 
   /** Taking the lock waits for its holder. */
   @Override
   public void change(StoreChange.OfBackups change) {
-    if (hasNotes || !(change instanceof StoreChange.NoteBackups)) {
-      var _ = retry(LOCK_WAIT, "waiting: ", () -> askLeader(Optional.of(change)));
-    }
+    var _ = retry(LOCK_WAIT, "waiting: ", () -> askLeader(Optional.of(change)));
   }
 
   private Optional<BackupState> askLeader(Optional<StoreChange.OfBackups> request) {

@@ -11,6 +11,7 @@ import io.distfs.shared.maintenance.Activity;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.runtime.RetryPolicy;
 import io.distfs.shared.transport.MonitoringRpcs;
+import io.distfs.shared.wire.Empty;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +32,7 @@ public final class HealthClient {
   /**
    * The history of events, oldest first, from the leader or without one from any server.
    *
-   * @throws FsException EHOSTDOWN if no server responds; EOPNOTSUPP if it is too old
+   * @throws FsException EHOSTDOWN if no server responds
    */
   public static List<ClusterEvent> events(AdminClient client) {
     ClusterState state = client.clusterState();
@@ -41,19 +42,7 @@ public final class HealthClient {
           Errno.EAGAIN,
           "server " + state.answering() + " has not joined yet; name another with --servers");
     }
-    try {
-      return client.ask(server.address(), MonitoringRpcs.EVENTS, Optional.empty());
-    } catch (FsException e) {
-      if (e.errno() != Errno.EOPNOTSUPP) {
-        throw e;
-      }
-      throw new FsException(
-          Errno.EOPNOTSUPP,
-          "server "
-              + server.id()
-              + " keeps no events: it is older than 0.3.0, or still waits for the other servers",
-          e);
-    }
+    return client.ask(server.address(), MonitoringRpcs.EVENTS, Optional.empty());
   }
 
   /** The findings of {@link #summary}. */
@@ -126,6 +115,6 @@ public final class HealthClient {
     ServerInfo sender = state.map().server(state.answering());
     return sender == null // it has not joined yet
         ? ClusterSummary.of(state, List.of())
-        : client.summaryOf(sender.address());
+        : client.ask(sender.address(), MonitoringRpcs.HEALTH, Empty.MESSAGE);
   }
 }

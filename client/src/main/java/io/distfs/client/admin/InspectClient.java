@@ -1,16 +1,12 @@
 package io.distfs.client.admin;
 
 import io.distfs.shared.cluster.HostPort;
-import io.distfs.shared.error.Errno;
-import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.inspect.Inspector;
 import io.distfs.shared.inspect.Traffic;
 import io.distfs.shared.transport.AdminRpcs;
 import io.distfs.shared.transport.MonitoringRpcs;
-import io.distfs.shared.transport.Rpc;
 import io.distfs.shared.wire.Empty;
-import java.util.function.Supplier;
 
 /**
  * Inspects and evicts sessions, for the command line; not part of the supported API. Thread-safe;
@@ -27,31 +23,16 @@ public final class InspectClient {
   /** For the present leader; EHOSTDOWN if there is none. */
   public Inspector inspector() {
     HostPort leader = AdminClient.leader(client.clusterState()).address();
-    return new Inspector(request -> ask(leader, MonitoringRpcs.INSPECT, request));
+    return new Inspector(request -> client.ask(leader, MonitoringRpcs.INSPECT, request));
   }
 
   /** The requests that a server has served, and the bytes that it has sent and received. */
   public Traffic load(HostPort server) {
-    return ask(server, MonitoringRpcs.SERVER_LOAD, Empty.MESSAGE);
+    return client.ask(server, MonitoringRpcs.SERVER_LOAD, Empty.MESSAGE);
   }
 
   /** Starts or continues an eviction, over an admin socket; true once the session has ended. */
   public boolean evict(SessionId session) {
-    return explained(() -> client.askSocket(AdminRpcs.EVICT, session)).isEmpty();
-  }
-
-  private <Q, R> R ask(HostPort server, Rpc<Q, R> rpc, Q request) {
-    return explained(() -> client.ask(server, rpc, request));
-  }
-
-  private static <R> R explained(Supplier<R> call) {
-    try {
-      return call.get();
-    } catch (FsException e) {
-      throw e.errno() == Errno.EOPNOTSUPP
-          ? new FsException(
-              e.errno(), "a server is too old for this command: upgrade all servers first", e)
-          : e;
-    }
+    return client.askSocket(AdminRpcs.EVICT, session).isEmpty();
   }
 }

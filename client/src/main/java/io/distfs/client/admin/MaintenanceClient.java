@@ -15,10 +15,8 @@ import io.distfs.shared.message.ServerRequest;
 import io.distfs.shared.store.StoreRequest;
 import io.distfs.shared.transport.AdminRpcs;
 import io.distfs.shared.transport.MonitoringRpcs;
-import io.distfs.shared.transport.Rpc;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -35,33 +33,22 @@ public final class MaintenanceClient {
 
   /** Starts or polls a job, over the admin socket of a server on this machine. */
   public JobProgress poll(JobRequest request) {
-    return job(AdminRpcs.MAINTAIN, request);
+    return client.askSocket(AdminRpcs.MAINTAIN, request);
   }
 
   /** Sends a command for a disk the same way. */
   public JobProgress changeDisk(DiskRequest request) {
-    return job(AdminRpcs.DISK_ADMIN, request);
+    return client.askSocket(AdminRpcs.DISK_ADMIN, request);
   }
 
   /** Starts or polls a command for a store the same way. */
   public JobProgress changeStore(StoreRequest.Numbered request) {
-    return job(AdminRpcs.STORE_ADMIN, request);
+    return client.askSocket(AdminRpcs.STORE_ADMIN, request);
   }
 
   /** The disks of all servers. */
   public DiskSurvey disks() {
     return client.disks();
-  }
-
-  private <Q> JobProgress job(Rpc<Q, JobProgress> rpc, Q request) {
-    try {
-      return client.askSocket(rpc, request);
-    } catch (FsException e) {
-      throw e.errno() == Errno.EOPNOTSUPP
-          ? new FsException(
-              e.errno(), "a server is too old for this command: upgrade all servers first", e)
-          : e;
-    }
   }
 
   /**
@@ -92,37 +79,18 @@ public final class MaintenanceClient {
 
   /** What a drain would move; an FsException with the reason if it is impossible. */
   public ServerRequest.DrainEstimate estimateDrain(ServerId server) {
-    return ask(new ServerRequest.EstimateDrain(server))
+    return client
+        .askSocket(AdminRpcs.SERVER_ADMIN, new ServerRequest.EstimateDrain(server))
         .orElseThrow(() -> new FsException(Errno.EBADMSG, "the leader sent no drain estimate"));
   }
 
   /** Has the leader carry out a request about a server. It may be repeated after EAGAIN. */
   public void change(ServerRequest request) {
-    var _ = ask(request);
+    var _ = client.askSocket(AdminRpcs.SERVER_ADMIN, request);
   }
 
-  private Optional<ServerRequest.DrainEstimate> ask(ServerRequest request) {
-    try {
-      return client.askSocket(AdminRpcs.SERVER_ADMIN, request);
-    } catch (FsException e) {
-      throw e.errno() == Errno.EOPNOTSUPP
-          ? new FsException(
-              e.errno(),
-              "the cluster is too old for this command: upgrade all servers, then run 'distfs upgrade --now'",
-              e)
-          : e;
-    }
-  }
-
-  /** What the leader is working on; unknown if it is of an earlier version. */
+  /** What the leader is working on. */
   public MaintenanceStatus status() {
-    try {
-      return client.askLeader(MonitoringRpcs.ACTIVITIES, true);
-    } catch (FsException e) {
-      if (e.errno() != Errno.EOPNOTSUPP) {
-        throw e;
-      }
-      return MaintenanceStatus.UNKNOWN;
-    }
+    return client.askLeader(MonitoringRpcs.ACTIVITIES, true);
   }
 }

@@ -9,7 +9,6 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SnapshotIds;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.AwaitedMount;
-import io.distfs.shared.message.FeatureLevel;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.message.Result;
@@ -30,8 +29,6 @@ import org.slf4j.LoggerFactory;
 public final class SnapshotClient {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotClient.class);
   private static final Duration INDEX_POLL = Duration.ofSeconds(1);
-  private static final String NOT_ENABLED =
-      "snapshots are not enabled; upgrade all servers, then run 'distfs upgrade --now'";
 
   private final AdminSession session;
 
@@ -55,13 +52,12 @@ public final class SnapshotClient {
    */
   public Taken take(InodeId directory, @Nullable FileName name, IntConsumer onIndexing) {
     List<AwaitedMount> unflushed = prepare(directory, onIndexing);
-    boolean isRecorded = !unflushed.isEmpty() && session.level() >= FeatureLevel.SCALE;
-    return new Taken(commit(directory, name, isRecorded ? unflushed : List.of()), unflushed);
+    return new Taken(commit(directory, name, unflushed), unflushed);
   }
 
   /**
    * As {@link #take}, but takes none (EAGAIN) while a mount that has not flushed is within the
-   * session timeout, or cannot be recorded. Returns its root.
+   * session timeout. Returns its root.
    */
   public InodeId takeComplete(InodeId directory, @Nullable FileName name) {
     List<AwaitedMount> unflushed = prepare(directory, _ -> {});
@@ -80,8 +76,7 @@ public final class SnapshotClient {
 
   private boolean mayLack(List<AwaitedMount> unflushed) {
     int timeoutMillis = session.sessionMillis();
-    return session.level() >= FeatureLevel.SCALE
-        && unflushed.stream().allMatch(mount -> mount.lateMillis() >= timeoutMillis);
+    return unflushed.stream().allMatch(mount -> mount.lateMillis() >= timeoutMillis);
   }
 
   private InodeId commit(InodeId directory, @Nullable FileName name, List<AwaitedMount> unflushed) {
@@ -125,7 +120,7 @@ public final class SnapshotClient {
   /** The mounts whose latest changes may be missing from snapshots, by the snapshot's number. */
   public Map<Long, List<AwaitedMount>> unflushed() {
     NavigableMap<Long, List<AwaitedMount>> all = new TreeMap<>();
-    boolean hasMore = session.level() >= FeatureLevel.SCALE;
+    boolean hasMore = true;
     while (hasMore) {
       Query query = new Query.ListIncompleteSnapshots(all.isEmpty() ? 0 : all.lastKey());
       if (!(session.metadata().query(query) instanceof Answer.IncompleteSnapshots(var page))) {
@@ -189,7 +184,6 @@ public final class SnapshotClient {
     } catch (FsException e) {
       String reason =
           switch (e.errno()) {
-            case EBADMSG, EOPNOTSUPP -> NOT_ENABLED;
             case EEXIST -> "a snapshot with that name exists";
             case ENOENT -> "no such snapshot; see 'distfs snapshot list'";
             case ENOTEMPTY -> "the directory has an entry named .snapshots; rename it first";

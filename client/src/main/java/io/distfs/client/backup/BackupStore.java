@@ -22,10 +22,10 @@ public interface BackupStore extends BackupBucket {
   /** Includes every change that was acknowledged before the call. */
   BackupState state();
 
-  /** As current as {@link #state}. Below feature level 16 there are none. */
+  /** As current as {@link #state}. */
   List<BackupNote> notes();
 
-  /** Commits a change. Below feature level 16, a note is dropped. */
+  /** Commits a change. */
   void change(StoreChange.OfBackups change);
 
   /** Notes an event of any number of backups. */

@@ -40,7 +40,7 @@ public final class XattrValues {
   public Optional<ByteString> get(InodeId inode, ByteString name) {
     long mappedFrom = LayoutAttribute.offset(name);
     if (mappedFrom >= 0) {
-      return Optional.of(layout(inode, name, mappedFrom));
+      return Optional.of(layout(inode, mappedFrom));
     }
     if (name.equals(DirectoryAttribute.NAME)) {
       Answer _ = metadata.query(new Query.GetAttributes(inode)); // commits a pending creation
@@ -57,10 +57,10 @@ public final class XattrValues {
         : ask(inode, name);
   }
 
-  private ByteString layout(InodeId inode, ByteString name, long offset) {
+  private ByteString layout(InodeId inode, long offset) {
     Query where = new Query.GetFileMap(inode, offset, Long.MAX_VALUE - offset);
     if (metadata.query(where) instanceof Answer.Map answer) {
-      return LayoutAttribute.encode(name, answer.map());
+      return LayoutAttribute.encode(answer.map());
     }
     throw new FsException(Errno.EPROTO, "unexpected response about where inode " + inode + " lies");
   }

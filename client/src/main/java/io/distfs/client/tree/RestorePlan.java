@@ -129,14 +129,7 @@ public final class RestorePlan {
   }
 
   private List<QuotaStatus> quotasAbove() {
-    try {
-      return ((Answer.Limits) access.query(new Query.GetLimits(top, null))).quotas();
-    } catch (FsException e) {
-      if (e.errno() != Errno.EBADMSG) {
-        throw e;
-      }
-      return List.of(); // servers older than 0.3.0 refuse each copy that does not fit
-    }
+    return ((Answer.Limits) access.query(new Query.GetLimits(top, null))).quotas();
   }
 
   private Place start(List<FileName> path) {

@@ -1,7 +1,5 @@
 package io.distfs.client.tree;
 
-import io.distfs.shared.error.Errno;
-import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.SnapshotInfo;
@@ -31,21 +29,14 @@ final class RestoreScope {
     this.isTrash = SnapshotIds.live(current).equals(InodeId.ROOT) ? findTrash() : _ -> false;
   }
 
-  /** A user may own {@code /.trash}; only servers older than 0.3.0 cannot name the real one. */
+  /** A user may own {@code /.trash}, so the leader names the real one. */
   private Predicate<Difference> findTrash() {
-    try {
-      var query = new Query.ListTrash(InodeId.ROOT, InodeId.ROOT, 0, Credentials.ROOT);
-      long root = ((Answer.Trash) access.query(query)).root();
-      return entry -> {
-        Node node = entry.after != null ? entry.after : entry.before;
-        return node != null && (node.live().value() == root || isFormerTrash(entry, node));
-      };
-    } catch (FsException e) {
-      if (e.errno() != Errno.EBADMSG) {
-        throw e;
-      }
-      return entry -> entry.name().equals(TRASH);
-    }
+    var query = new Query.ListTrash(InodeId.ROOT, InodeId.ROOT, 0, Credentials.ROOT);
+    long root = ((Answer.Trash) access.query(query)).root();
+    return entry -> {
+      Node node = entry.after != null ? entry.after : entry.before;
+      return node != null && (node.live().value() == root || isFormerTrash(entry, node));
+    };
   }
 
   /** Its copy would be an ordinary directory, where nothing expires. */

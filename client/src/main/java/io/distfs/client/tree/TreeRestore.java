@@ -11,7 +11,6 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SnapshotIds;
 import io.distfs.shared.key.Scope;
 import io.distfs.shared.message.Answer;
-import io.distfs.shared.message.FeatureLevel;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Need;
 import io.distfs.shared.message.Outcome;
@@ -92,11 +91,10 @@ public final class TreeRestore {
 
   /**
    * Lets the session's drafts pass quotas, so that only the result has to fit, which a {@link
-   * RestorePlan} must have checked. Below feature level 15, and with a scoped key, the drafts have
-   * to fit too.
+   * RestorePlan} must have checked. With a scoped key, the drafts have to fit too.
    */
-  public static void passQuotas(TreeAccess access, int level) {
-    if (level >= FeatureLevel.RESILIENCE && access.scope() == null) {
+  public static void passQuotas(TreeAccess access) {
+    if (access.scope() == null) {
       access.mutate(new Mutation.SetSessionMode(SessionMode.RESTORING));
     }
   }

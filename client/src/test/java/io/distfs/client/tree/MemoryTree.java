@@ -142,7 +142,7 @@ final class MemoryTree implements TreeAccess {
     }
     inOwnSession(
         () -> {
-          TreeRestore.passQuotas(this, Level.HIGHEST);
+          TreeRestore.passQuotas(this);
           new TreeRestore(this, wanted, current, listener).run(names);
         });
     return failures;

@@ -6,17 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.distfs.rules.plan.TrashIntake;
 import io.distfs.rules.query.StateFacts;
 import io.distfs.rules.row.TrashState;
-import io.distfs.shared.error.Errno;
-import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.fs.InodeFlags;
 import io.distfs.shared.id.InodeId;
-import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Mutation;
-import io.distfs.shared.message.Outcome;
-import io.distfs.shared.message.Query;
 import io.distfs.shared.setting.Setting;
 import io.distfs.shared.setting.SettingText;
 import io.distfs.shared.setting.SettingsOwner;
@@ -220,33 +215,5 @@ class RestoreTest {
     tree.restore(before, snapshot(InodeId.ROOT));
 
     assertThat(tree.walk(InodeId.ROOT)).doesNotContainKey(".trash");
-  }
-
-  @Test
-  void planWorksWithServersThatDoNotKnowTheQuotasAboveADirectory() {
-    tree.set(SettingsOwner.of(alice), Setting.QUOTA, 100);
-    InodeId before = snapshot(alice);
-    file(alice, "f");
-    TreeAccess old =
-        new TreeAccess() {
-          @Override
-          public Answer query(Query query) {
-            if (query instanceof Query.GetLimits || query instanceof Query.ListLimits) {
-              throw new FsException(Errno.EBADMSG, "unknown query");
-            }
-            return tree.query(query);
-          }
-
-          @Override
-          public List<Outcome> send(List<Mutation> mutations) {
-            return tree.send(mutations);
-          }
-        };
-    List<String> planned = new ArrayList<>();
-
-    new RestorePlan(old, before, snapshot(alice))
-        .check(List.of(), entry -> planned.add(entry.sign() + FileName.printable(entry.path())));
-
-    assertThat(planned).contains("-f");
   }
 }

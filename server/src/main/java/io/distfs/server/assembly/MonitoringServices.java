@@ -29,7 +29,6 @@ import io.distfs.shared.metrics.Timer;
 import io.distfs.shared.route.Routes;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.MonitoringRpcs;
-import io.distfs.shared.wire.SummaryCodec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -203,6 +202,6 @@ public final class MonitoringServices {
     dashboard.register(routes, readers);
     routes.serve(MonitoringRpcs.VITALS, _ -> ownVitals());
     routes.serve(MonitoringRpcs.EVENTS, readers, events::respond);
-    routes.serve(MonitoringRpcs.HEALTH, readers, _ -> SummaryCodec.Response.of(health.summary()));
+    routes.serve(MonitoringRpcs.HEALTH, readers, _ -> health.summary());
   }
 }

@@ -15,14 +15,11 @@ import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.setting.Quota;
 import io.distfs.shared.setting.SettingsOwner;
-import io.distfs.shared.status.SummaryQuery;
-import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.MetadataRpcs;
 import io.distfs.shared.transport.MonitoringRpcs;
 import io.distfs.shared.transport.Rpc;
 import io.distfs.shared.transport.RpcClient;
 import io.distfs.shared.wire.Empty;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -63,7 +60,7 @@ record LeaderReader(Supplier<ClusterState> own, RpcClient rpc) {
       return Optional.empty();
     }
     try {
-      return Optional.of(new SummaryQuery((kind, request) -> ask(state, kind, request)).ask());
+      return Optional.of(ask(state, MonitoringRpcs.HEALTH, Empty.MESSAGE));
     } catch (FsException _) {
       return Optional.empty();
     }
@@ -146,14 +143,14 @@ record LeaderReader(Supplier<ClusterState> own, RpcClient rpc) {
   }
 
   private <Q, R> R ask(Rpc<Q, R> type, Q request) {
-    return type.decodeResponse(ask(own.get(), type.kind(), type.encodeRequest(request)));
+    return ask(own.get(), type, request);
   }
 
-  private ByteBuffer ask(ClusterState state, MessageKind kind, ByteBuffer request) {
+  private <Q, R> R ask(ClusterState state, Rpc<Q, R> type, Q request) {
     ServerInfo leader = state.leader() == null ? null : state.map().server(state.leader());
     if (leader == null) {
       throw new FsException(Errno.EHOSTDOWN, "the cluster has no leader");
     }
-    return rpc.ask(leader.address(), kind, request, LIMIT);
+    return rpc.ask(leader.address(), type, request, LIMIT);
   }
 }

@@ -113,7 +113,7 @@ public final class EventService {
       Throwable failure = Futures.awaitFailure(response);
       if (failure == null) {
         log.merge(response.resultNow());
-      } else { // down, or of an older version
+      } else {
         LOG.debug("no events from a server: {}", Reasons.of(failure));
       }
     }

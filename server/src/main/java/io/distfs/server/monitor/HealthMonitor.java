@@ -1,7 +1,6 @@
 package io.distfs.server.monitor;
 
 import io.distfs.server.metadata.LeaderFigures;
-import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -26,7 +25,6 @@ import io.distfs.shared.message.RepairStatus;
 import io.distfs.shared.message.ServerObservation;
 import io.distfs.shared.message.WaitingServer;
 import io.distfs.shared.runtime.Futures;
-import io.distfs.shared.transport.ClusterRpcs;
 import io.distfs.shared.transport.MonitoringRpcs;
 import io.distfs.shared.transport.NotLeaderException;
 import io.distfs.shared.transport.RpcClient;
@@ -344,30 +342,16 @@ public final class HealthMonitor {
     if (leader == null || state.hasLeader()) {
       return null;
     }
-    CompletableFuture<HealthReport> report = reportOf(leader.address());
+    CompletableFuture<HealthReport> report =
+        parts
+            .rpc()
+            .question(
+                leader.address(), MonitoringRpcs.HEALTH_FINDINGS, Empty.MESSAGE, REQUEST_LIMIT);
     Throwable failure = Futures.awaitFailure(report);
     if (failure != null) {
       LOG.debug("the leader does not report its health: {}", Reasons.of(failure));
       return null;
     }
     return report.resultNow();
-  }
-
-  private CompletableFuture<HealthReport> reportOf(HostPort leader) {
-    return parts
-        .rpc()
-        .question(leader, MonitoringRpcs.HEALTH_FINDINGS, Empty.MESSAGE, REQUEST_LIMIT)
-        .exceptionallyCompose(
-            failure ->
-                failure.getCause() instanceof FsException known && known.errno() == Errno.EOPNOTSUPP
-                    ? ofOlderLeader(leader)
-                    : CompletableFuture.failedFuture(failure));
-  }
-
-  private CompletableFuture<HealthReport> ofOlderLeader(HostPort leader) {
-    return parts
-        .rpc()
-        .question(leader, ClusterRpcs.CLUSTER, Empty.MESSAGE, REQUEST_LIMIT)
-        .thenApply(reply -> Health.evaluate(reply, List.of(), Observations.NONE));
   }
 }

@@ -1,8 +1,6 @@
 package io.distfs.server.monitor;
 
 import io.distfs.shared.cluster.ServerInfo;
-import io.distfs.shared.error.Errno;
-import io.distfs.shared.error.FsException;
 import io.distfs.shared.health.Liveness;
 import io.distfs.shared.health.Observations;
 import io.distfs.shared.health.Vitals;
@@ -28,7 +26,7 @@ import java.util.stream.Collectors;
 /**
  * The result of asking all servers for their vitals at once. Immutable.
  *
- * @param responds for each server that was asked; one that is too old to have vitals responds too
+ * @param responds for each server that was asked
  */
 record VitalsPoll(List<Observations.Polled> vitals, Map<ServerId, Boolean> responds) {
   /** Where no server was asked. */
@@ -56,11 +54,8 @@ record VitalsPoll(List<Observations.Polled> vitals, Map<ServerId, Boolean> respo
           Throwable failure = Futures.awaitFailure(poll);
           if (failure == null) {
             vitals.add(poll.resultNow());
-            responds.put(server, true);
-          } else {
-            responds.put(
-                server, failure instanceof FsException known && known.errno() == Errno.EOPNOTSUPP);
           }
+          responds.put(server, failure == null);
         });
     return new VitalsPoll(vitals, responds);
   }

@@ -130,7 +130,7 @@ final class HealthMonitorTest {
   /** As a client receives it. */
   private ClusterSummary summary() {
     ByteBuffer response = SummaryCodec.encode(monitor.summary(), SummaryCodec.encodeRequest());
-    return Objects.requireNonNull(SummaryCodec.decode(response).summary());
+    return SummaryCodec.decode(response);
   }
 
   private static List<String> messages(HealthReport health, HealthCode code) {
@@ -232,7 +232,7 @@ final class HealthMonitorTest {
   }
 
   @Test
-  void olderClientReceivesTheFindingsAlone() {
+  void followerReceivesTheFindingsAlone() {
     reported = Set.of(ONE, TWO);
     ClusterSummary summary = monitor.summary();
 

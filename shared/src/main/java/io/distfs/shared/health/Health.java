@@ -233,9 +233,7 @@ public final class Health {
   private void blocks() {
     RepairStatus repair = state.local().repair();
     if (repair == null) {
-      if (state.local().level() >= ClusterState.Local.REPAIRS) {
-        add(HealthCode.BLOCKS_UNCOUNTED, "the leader is still counting the replicas");
-      }
+      add(HealthCode.BLOCKS_UNCOUNTED, "the leader is still counting the replicas");
       return;
     }
     if (repair.withoutCopy() > 0) {

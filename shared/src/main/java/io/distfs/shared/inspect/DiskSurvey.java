@@ -2,8 +2,6 @@ package io.distfs.shared.inspect;
 
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.cluster.ServerInfo;
-import io.distfs.shared.error.Errno;
-import io.distfs.shared.error.FsException;
 import io.distfs.shared.error.Reasons;
 import io.distfs.shared.health.DiskStatus;
 import io.distfs.shared.health.Vitals;
@@ -52,9 +50,7 @@ public record DiskSurvey(
               disks.put(server, own);
             }
           } else {
-            boolean isOlder =
-                failure instanceof FsException known && known.errno() == Errno.EOPNOTSUPP;
-            unknown.put(server, isOlder ? "it runs an older version" : Reasons.of(failure));
+            unknown.put(server, Reasons.of(failure));
           }
         });
     return new DiskSurvey(

@@ -27,21 +27,9 @@ public final class Inspector {
 
   /** Every session, in order of ID. */
   public List<SessionInfo> mounts() {
-    try {
-      return mounts(true);
-    } catch (FsException e) {
-      if (e.errno() != Errno.EBADMSG) {
-        throw e;
-      }
-      return mounts(false); // the leader is older than scopes
-    }
-  }
-
-  private List<SessionInfo> mounts(boolean withScopes) {
     List<SessionInfo> all = new ArrayList<>();
     SessionId after = SessionId.SYSTEM;
-    while (all.addAll(
-        InspectCodec.decodeSessions(ask(new InspectRequest.Sessions(after, withScopes))))) {
+    while (all.addAll(InspectCodec.decodeSessions(ask(new InspectRequest.Sessions(after, true))))) {
       after = all.getLast().holder().session();
     }
     return all;

@@ -1,5 +1,8 @@
 package io.distfs.shared.message;
 
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+
 /**
  * The feature levels. A cluster enables one when every server supports it; commands and rules of
  * that level are used only from then on. The state machine extends this with how a level is stored.
@@ -63,4 +66,14 @@ public abstract class FeatureLevel {
   public static final int HIGHEST = SAFE_DEFAULTS;
 
   protected FeatureLevel() {}
+
+  /** Throws EOPNOTSUPP, with the remedy, if clients cannot use a cluster at this level. */
+  public static void requireSupported(int level) {
+    if (level < SCALE) {
+      throw new FsException(
+          Errno.EOPNOTSUPP,
+          "the cluster is at feature level %d, and this version needs %d; upgrade any server that is older than 0.4.0, then run 'distfs upgrade --now'"
+              .formatted(level, SCALE));
+    }
+  }
 }

@@ -1,6 +1,7 @@
 package io.distfs.shared.transport;
 
 import io.distfs.shared.health.ClusterEvent;
+import io.distfs.shared.health.ClusterSummary;
 import io.distfs.shared.health.HealthReport;
 import io.distfs.shared.health.Vitals;
 import io.distfs.shared.inspect.ControlCodec;
@@ -27,7 +28,6 @@ import io.distfs.shared.wire.WireWriter;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
@@ -35,12 +35,11 @@ import java.util.function.Function;
 /** The requests that observe servers and mounts. */
 public final class MonitoringRpcs {
 
-  public static final Rpc<Empty, SummaryCodec.Response> HEALTH =
+  public static final Rpc<Empty, ClusterSummary> HEALTH =
       new Rpc<>(
           MessageKind.HEALTH,
           WireCodec.constant(SummaryCodec::encodeRequest),
-          (response, request) ->
-              SummaryCodec.encode(Objects.requireNonNull(response.summary()), request),
+          SummaryCodec::encode,
           SummaryCodec::decode);
 
   /** The form of {@link #HEALTH} that asks for no summary. */

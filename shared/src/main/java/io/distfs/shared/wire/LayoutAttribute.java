@@ -28,7 +28,7 @@ public final class LayoutAttribute {
   /** What follows is an offset in decimal. */
   public static final String PREFIX = "user.distfs.map.";
 
-  /** The same with the locations of moved blocks, which older programs cannot decode. */
+  /** The same, for {@code distfs info}: a mount of 0.4.0 gives locations only under this name. */
   public static final String LOCATED_PREFIX = PREFIX + "located.";
 
   private static final ByteString PREFIX_BYTES = ByteString.of(PREFIX);
@@ -49,7 +49,8 @@ public final class LayoutAttribute {
 
   /** The offset a name asks for, or -1 if it is another attribute's. */
   public static long offset(ByteString name) {
-    ByteString prefix = isLocated(name) ? LOCATED_PREFIX_BYTES : PREFIX_BYTES;
+    ByteString prefix =
+        startsWith(name, LOCATED_PREFIX_BYTES) ? LOCATED_PREFIX_BYTES : PREFIX_BYTES;
     int digits = name.length() - prefix.length();
     if (digits < 1 || digits > DIGITS_MAX || !startsWith(name, prefix)) {
       return -1;
@@ -64,24 +65,8 @@ public final class LayoutAttribute {
     return Math.max(-1, offset);
   }
 
-  private static boolean isLocated(ByteString name) {
-    return startsWith(name, LOCATED_PREFIX_BYTES);
-  }
-
   private static boolean startsWith(ByteString name, ByteString prefix) {
     return name.length() >= prefix.length() && name.slice(0, prefix.length()).equals(prefix);
-  }
-
-  /** The value of the attribute with this name. */
-  public static ByteString encode(ByteString name, FileMap map) {
-    return encode(
-        isLocated(name)
-            ? map
-            : new FileMap(
-                map.attributes(),
-                map.segments(),
-                map.blocks().stream().map(BlockInfo::withoutLocation).toList(),
-                map.end()));
   }
 
   /** The value of the attribute. */

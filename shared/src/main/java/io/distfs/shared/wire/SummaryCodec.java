@@ -5,7 +5,6 @@ import io.distfs.shared.health.HealthReport;
 import io.distfs.shared.maintenance.MaintenanceStatus;
 import io.distfs.shared.message.ClusterState;
 import java.nio.ByteBuffer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Bytes of a {@code HEALTH} request that also asks for what the findings were made from, and of its
@@ -18,24 +17,12 @@ import org.jspecify.annotations.Nullable;
 public final class SummaryCodec {
   private SummaryCodec() {}
 
-  /**
-   * A response.
-   *
-   * @param summary null from a server up to 0.3.0, which ignores the request and sends the findings
-   */
-  public record Response(HealthReport health, @Nullable ClusterSummary summary) {
-    /** As this version responds. */
-    public static Response of(ClusterSummary summary) {
-      return new Response(summary.health(), summary);
-    }
-  }
-
   /** The request. */
   public static ByteBuffer encodeRequest() {
     return Decoding.encode(true, WireWriter::flag);
   }
 
-  /** As much of a summary as a request asks for: older decoders refuse more than the findings. */
+  /** As much of a summary as a request asks for: a follower asks for the findings alone. */
   public static ByteBuffer encode(ClusterSummary summary, ByteBuffer request) {
     WireWriter writer = new WireWriter();
     writer.raw(HealthCodec.encodeReport(summary.health()));
@@ -53,19 +40,15 @@ public final class SummaryCodec {
   }
 
   /** Reverses {@link #encode}. */
-  public static Response decode(ByteBuffer bytes) {
+  public static ClusterSummary decode(ByteBuffer bytes) {
     return Decoding.decode("cluster summary", bytes, SummaryCodec::read);
   }
 
-  private static Response read(WireReader reader) {
+  private static ClusterSummary read(WireReader reader) {
     HealthReport health = HealthCodec.readReport(reader);
-    if (reader.remaining() == 0) {
-      return new Response(health, null);
-    }
     ClusterState state = ClusterCodec.decodeState(readPart(reader));
     MaintenanceStatus work = MaintenanceCodec.decodeStatus(readPart(reader));
-    return new Response(
-        health, new ClusterSummary(state, work.activities(), health, work.storage()));
+    return new ClusterSummary(state, work.activities(), health, work.storage());
   }
 
   /** With its length, because each of these messages may end in optional fields. */

@@ -10,7 +10,6 @@ import io.distfs.client.tree.TreeRestore;
 import io.distfs.client.vfs.ClientSettings;
 import io.distfs.integration.simulation.Scenario.Knob;
 import io.distfs.integration.simulation.Violation.Invariant;
-import io.distfs.rules.row.Level;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.FileName;
@@ -255,7 +254,7 @@ final class Administrator {
                             .keySet()
                             .forEach(file -> kernel.unlink(tree.inode(), file)));
             InodeId current = client.take(clone, FileName.of("after"), _ -> {}).root();
-            TreeRestore.passQuotas(access, Level.HIGHEST);
+            TreeRestore.passQuotas(access);
             var _ = new TreeRestore(access, wanted, current, new Failures()).run(List.of());
             Cluster.sleep(ClientSettings.CACHE_TIMEOUT_DEFAULT); // this client has no leases
           }
