@@ -137,11 +137,9 @@ public final class BlockClient implements AutoCloseable {
     }
   }
 
-  /**
-   * Internal: small blocks share requests while the condition says that all servers know batches.
-   */
-  public void batchWhile(BooleanSupplier isSupported) {
-    writer.batchWhile(isSupported);
+  /** Internal: small blocks share requests while the condition holds. */
+  public void batchWhile(BooleanSupplier isWanted) {
+    writer.batchWhile(isWanted);
   }
 
   /** A block just written is not to be named by any command: its servers may have it back. */

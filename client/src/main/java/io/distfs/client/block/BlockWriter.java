@@ -76,8 +76,8 @@ final class BlockWriter {
     demand.onDemand(batcher::flush);
   }
 
-  void batchWhile(BooleanSupplier isSupported) {
-    batches = () -> calls.sendsBatches() && isSupported.getAsBoolean();
+  void batchWhile(BooleanSupplier isWanted) {
+    batches = () -> calls.sendsBatches() && isWanted.getAsBoolean();
   }
 
   /** One block on its way: what does not change between attempts. */

@@ -16,9 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,17 +30,10 @@ import org.slf4j.LoggerFactory;
 final class VectorReader {
   private static final Logger LOG = LoggerFactory.getLogger(VectorReader.class);
 
-  /** Single reads sent at once to a server without vectored reads. */
-  private static final int PIPELINED_MAX = 16;
-
-  /** Such a server may have been upgraded by then. */
-  private static final Duration UNSUPPORTED_TIME = Duration.ofMinutes(1);
-
   private final ServerCalls calls;
   private final ServerHealth health;
   private final ClusterMaps maps;
   private final ClientClock clock;
-  private final Map<ServerId, Deadline> unsupported = new ConcurrentHashMap<>();
 
   /** A range, and the replicas that are still to be tried for it. */
   private static final class Item {
@@ -107,14 +98,7 @@ final class VectorReader {
                       && !health.isSlow(server.id(), item.replicas));
       List<Item> held = left.stream().filter(isHeld).toList();
       left.removeAll(new HashSet<>(held));
-      Deadline retry = unsupported.get(server.id());
-      if (retry == null || retry.passed()) {
-        round.add(call(server, held, limit));
-      } else {
-        held.stream()
-            .limit(PIPELINED_MAX)
-            .forEach(item -> round.add(call(server, List.of(item), limit)));
-      }
+      round.add(call(server, held, limit));
     }
     return round;
   }
@@ -162,11 +146,7 @@ final class VectorReader {
       }
       return true;
     } catch (FsException e) {
-      if (e.errno() == Errno.EOPNOTSUPP && call.items.size() > 1) {
-        unsupported.put(call.server, Deadline.in(clock, UNSUPPORTED_TIME));
-      } else {
-        failed(call.server, call.items, e);
-      }
+      failed(call.server, call.items, e);
       return false;
     } finally {
       health.end(call.server);

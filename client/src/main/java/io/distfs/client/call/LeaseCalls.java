@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * What a client with leases says to the leader; threads, ends and failures as of {@link
- * ServerCalls}. EOPNOTSUPP from a cluster without leases.
+ * ServerCalls}.
  */
 public interface LeaseCalls {
   /** A question to the namespace, whose answer may be believed for longer. */

@@ -62,11 +62,8 @@ public interface ServerCalls extends MetaCalls, AutoCloseable {
   /** A range of a block; the caller closes the payload. */
   CompletableFuture<BlockBytes> readBlock(HostPort to, BlockRead read, Duration deadline);
 
-  /** Internal: several ranges; the caller closes the payload. EOPNOTSUPP from an older server. */
-  default CompletableFuture<VectorBytes> readVector(
-      HostPort to, VectorRead read, Duration deadline) {
-    return CompletableFuture.failedFuture(new FsException(Errno.EOPNOTSUPP, "no vectored reads"));
-  }
+  /** Internal: several ranges; the caller closes the payload. */
+  CompletableFuture<VectorBytes> readVector(HostPort to, VectorRead read, Duration deadline);
 
   /** Where blocks lie on that server's disk, for a client of the same machine. */
   CompletableFuture<BlockLocate.Reply> locateBlocks(

@@ -16,7 +16,6 @@ import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Query;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,22 +28,17 @@ import org.slf4j.LoggerFactory;
 final class InlineBudget {
   private static final Logger LOG = LoggerFactory.getLogger(InlineBudget.class);
 
-  /** After a failed query for inline segments, which older servers do not know. */
-  private static final long QUERY_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
-
   /** Appends up to this size are worth moving older inline data out of their way. */
   private static final int RELOCATE_FOR_BYTES_MAX = 32 << 10;
 
   private final FileParts parts;
   private final WriteCommands commands;
   private final InlineRelocator relocator;
-  private volatile long nextQueryNanos;
 
   InlineBudget(FileParts parts, WriteCommands commands, InlineRelocator relocator) {
     this.parts = parts;
     this.commands = commands;
     this.relocator = relocator;
-    this.nextQueryNanos = parts.clock().nanos();
   }
 
   /** Whether the file has room for the batch, maybe made just now. */
@@ -74,8 +68,7 @@ final class InlineBudget {
 
   /** Only under a write lease: among several writers the response would be stale at once. */
   private Optional<CommittedContent.Inline> fetchInline(FileContent file) {
-    if (!parts.behind().leases().isHeld(file.inode())
-        || parts.clock().nanos() - nextQueryNanos < 0) {
+    if (!parts.behind().leases().isHeld(file.inode())) {
       return Optional.empty();
     }
     try {
@@ -88,7 +81,6 @@ final class InlineBudget {
               map.segments().stream().map(InlineSegment.class::cast).toList()));
     } catch (FsException e) {
       LOG.debug("inline data of inode {} stays unknown: {}", file.inode(), e.getMessage());
-      nextQueryNanos = parts.clock().nanos() + QUERY_PAUSE_NANOS;
       return Optional.empty(); // the batch goes into a block
     }
   }

@@ -283,7 +283,7 @@ public sealed interface StateRecord {
     }
   }
 
-  /** A command whose write leases the servers remember; only while the client is quiesced. */
+  /** Only a daemon of 0.4.0 writes it. A successor discards it: resuming the session covers it. */
   record Remembered(long sequence) implements StateRecord {
     @Override
     public Key key() {

@@ -2,8 +2,6 @@ package io.distfs.client.lease;
 
 import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.ClientClock;
-import io.distfs.shared.error.Errno;
-import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.AwaitRecall;
 import java.util.ArrayList;
@@ -78,10 +76,6 @@ final class EvictionReporter {
   private void failed(List<InodeId> inodes, RuntimeException failure) {
     LOG.debug("evicted leases were not reported: {}", failure.getMessage());
     nextNanos = clock.nanos() + RETRY_NANOS;
-    if (failure instanceof FsException known && known.errno() == Errno.EOPNOTSUPP) {
-      var _ = held.takeEvicted(Integer.MAX_VALUE); // an older leader keeps them
-    } else {
-      inodes.forEach(held::queueEvicted);
-    }
+    inodes.forEach(held::queueEvicted);
   }
 }

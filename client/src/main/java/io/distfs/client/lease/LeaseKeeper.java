@@ -4,12 +4,10 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.call.LeaseCalls;
 import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.LeaderClock;
-import io.distfs.client.journal.StateRecord;
 import io.distfs.client.meta.MetaSession;
 import io.distfs.client.meta.MetadataClient;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
-import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
@@ -41,9 +39,6 @@ public final class LeaseKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(LeaseKeeper.class);
 
   private static final long EACH_NANOS = 1_000_000_000L;
-
-  /** Servers without leases are asked again after that: they may have been upgraded. */
-  private static final long REFUSED_NANOS = 30_000_000_000L;
 
   /** After a failure: all changes wait until a new leader has heard every session. */
   private static final long RETRY_NANOS = 200_000_000L;
@@ -77,9 +72,6 @@ public final class LeaseKeeper {
 
   /** The session that has told the servers of its bounded creations. */
   private final AtomicReference<@Nullable MetaSession> bounded = new AtomicReference<>();
-
-  /** The leader whose last response offered content leases. Another may be too old for them. */
-  private volatile @Nullable HostPort offeringLeader;
 
   /** Whoever has caches of its own over this client's. Thread-safe. */
   public interface FrontEnd {
@@ -157,7 +149,7 @@ public final class LeaseKeeper {
 
   /**
    * There is a front end that can be told to forget: from now on nothing is believed without a
-   * lease, unless the servers know none. Waits a moment for their word.
+   * lease. Waits a moment for the leader's reply.
    */
   public void begin() {
     held.suspend();
@@ -178,18 +170,6 @@ public final class LeaseKeeper {
   /** Internal: passes the recalls of lock delegations to a listener, which must not block. */
   public void onDelegationRecall(BiConsumer<SessionId, AwaitRecall.Recall> listener) {
     recalls.onDelegationRecall(listener);
-  }
-
-  /**
-   * Internal: what a successor has to release below feature level 15, where no resumption does it.
-   */
-  public List<StateRecord.Remembered> remembered() {
-    return writes.commands().all().stream().map(StateRecord.Remembered::new).toList();
-  }
-
-  /** Internal: see {@link #remembered}. */
-  public void inherit(StateRecord.Remembered command) {
-    writes.commands().answered(command.sequence(), true);
   }
 
   /** Sends what is due. */
@@ -249,19 +229,15 @@ public final class LeaseKeeper {
   }
 
   private void keepAlive(HostPort leader, MetaSession of) {
-    SessionId session = of.id();
     long sent = clock.nanos();
     long sentBoot = clock.bootNanos();
     long clean = writes.clean(of.lowestOpen(), ahead::isBuffered);
-    var message =
-        new LeasedKeepAlive(session, held.entered(session), clean, leader.equals(offeringLeader));
     CompletableFuture<LeasedKeepAlive.Reply> _ =
         metadata
             .keepAlives()
-            .send(calls, of, leader, message)
+            .send(calls, of, leader, held.entered(of.id()), clean)
             .whenComplete(
                 (reply, thrown) -> {
-                  offeringLeader = thrown == null && reply.offersContentLeases() ? leader : null;
                   if (thrown != null) {
                     failed(leader, Waiting.failure(thrown));
                   } else if (of.alive()) {
@@ -330,12 +306,7 @@ public final class LeaseKeeper {
 
   private void failed(HostPort leader, RuntimeException failure) {
     LOG.debug("no answer about leases from {}: {}", leader, failure.getMessage());
-    if (failure instanceof FsException known && known.errno() == Errno.EOPNOTSUPP) {
-      held.end();
-      next(REFUSED_NANOS);
-    } else {
-      metadata.failed(leader, failure);
-      next(RETRY_NANOS);
-    }
+    metadata.failed(leader, failure);
+    next(RETRY_NANOS);
   }
 }

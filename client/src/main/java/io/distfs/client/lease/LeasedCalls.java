@@ -3,7 +3,6 @@ package io.distfs.client.lease;
 import io.distfs.client.call.InTheWayException;
 import io.distfs.client.call.LeaseCalls;
 import io.distfs.client.call.MetaCalls;
-import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.clock.Deadline;
 import io.distfs.shared.cluster.HostPort;
@@ -173,18 +172,18 @@ public final class LeasedCalls implements MetaCalls {
     }
     long asked = clock.nanos();
     Generation sureOf = QueryFootprint.of(query).takesLeases() ? held.sureOf() : Generation.NONE;
-    return orPlain(
-        leased.query(to, new LeasedQuery(session, sureOf, query), deadline),
-        reply -> {
-          // What only this client may change stays true, also while it is wanted back.
-          List<InodeId> told =
-              QueryFootprint.of(query).cached(reply.answer()).stream()
-                  .filter(inode -> !writes.isHeldSince(inode, asked))
-                  .toList();
-          held.answered(reply.generation(), reply.leases(), told, asked);
-          return reply.answer();
-        },
-        () -> plain.query(to, query, deadline));
+    return leased
+        .query(to, new LeasedQuery(session, sureOf, query), deadline)
+        .thenApply(
+            reply -> {
+              // What only this client may change stays true, also while it is wanted back.
+              List<InodeId> told =
+                  QueryFootprint.of(query).cached(reply.answer()).stream()
+                      .filter(inode -> !writes.isHeldSince(inode, asked))
+                      .toList();
+              held.answered(reply.generation(), reply.leases(), told, asked);
+              return reply.answer();
+            });
   }
 
   @Override
@@ -194,21 +193,21 @@ public final class LeasedCalls implements MetaCalls {
     }
     long asked = clock.nanos();
     Command dressed = dressed(command);
-    return orPlain(
-        leased.mutateLeased(to, dressed, deadline),
-        reply -> {
-          held.outcomeIn(reply.generation());
-          Result result = reply.outcome().result();
-          if (dressed.mutation() instanceof Mutation.Together
-              && !(result instanceof Result.OutOfOrder)) {
-            writes.commands().answered(command.sequence(), result instanceof Result.Parts);
-          }
-          return outcome(to, command, reply, asked);
-        },
-        () -> plainly(to, command, deadline));
+    return leased
+        .mutateLeased(to, dressed, deadline)
+        .thenApply(
+            reply -> {
+              held.outcomeIn(reply.generation());
+              Result result = reply.outcome().result();
+              if (dressed.mutation() instanceof Mutation.Together
+                  && !(result instanceof Result.OutOfOrder)) {
+                writes.commands().answered(command.sequence(), result instanceof Result.Parts);
+              }
+              return outcome(to, command, reply, asked);
+            });
   }
 
-  /** A failure, as on servers up to version 0.3, only leaves the recalls to each change. */
+  /** A failure only leaves the recalls to each change. */
   @Override
   public CompletableFuture<Boolean> recallReaders(HostPort to, List<InodeId> inodes) {
     SessionId session = held.session();
@@ -299,27 +298,5 @@ public final class LeasedCalls implements MetaCalls {
     return outcome.errno() == Errno.EAGAIN
         && outcome.result() instanceof Result.None
         && Footprint.of(mutation).kind().isRetriedOnEagain();
-  }
-
-  /** What a leased call was answered, as the caller knows it. */
-  private interface Reading<R, T> {
-    T read(R reply);
-  }
-
-  /** Servers that do not know leases are asked without. */
-  private <R, T> CompletableFuture<T> orPlain(
-      CompletableFuture<R> call, Reading<R, T> reading, Supplier<CompletableFuture<T>> plainly) {
-    return call.thenApply(reading::read)
-        .exceptionallyCompose(
-            thrown -> {
-              RuntimeException failure = Waiting.failure(thrown);
-              boolean isUnknown =
-                  failure instanceof FsException known && known.errno() == Errno.EOPNOTSUPP;
-              if (!isUnknown) {
-                return CompletableFuture.failedFuture(failure);
-              }
-              held.end(); // before anything is told that leases do not cover
-              return plainly.get();
-            });
   }
 }

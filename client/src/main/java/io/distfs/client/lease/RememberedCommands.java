@@ -67,15 +67,6 @@ final class RememberedCommands {
     }
   }
 
-  List<Long> all() {
-    lock.lock();
-    try {
-      return List.copyOf(remembered);
-    } finally {
-      lock.unlock();
-    }
-  }
-
   /** Their session is over. */
   void end() {
     lock.lock();

@@ -7,7 +7,7 @@ import io.distfs.client.clock.ClientClock;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
-import io.distfs.shared.message.FeatureLevel;
+import io.distfs.shared.message.Generation;
 import io.distfs.shared.message.KeepAlive;
 import io.distfs.shared.message.LeasedKeepAlive;
 import java.time.Duration;
@@ -77,25 +77,19 @@ public final class KeepAliveSender {
         && !matches(plain.get(), session, leader);
   }
 
-  /** Adds the fields of feature level 16 to a keep-alive with leases, and sends it. */
+  /** Sends a keep-alive with leases; see {@link LeasedKeepAlive}. */
   public CompletableFuture<LeasedKeepAlive.Reply> send(
-      LeaseCalls through, MetaSession session, HostPort leader, LeasedKeepAlive message) {
-    boolean toleratesFields = message.takesContentLeases() || leaders.level() >= FeatureLevel.SCALE;
-    var complete =
+      LeaseCalls through, MetaSession session, HostPort leader, Generation generation, long clean) {
+    var message =
         new LeasedKeepAlive(
-            message.session(),
-            message.generation(),
-            message.clean(),
-            message.takesContentLeases(),
-            toleratesFields ? positions.applyAsLong(session) : KeepAlive.NO_POSITION,
-            toleratesFields);
+            session.id(), generation, clean, true, positions.applyAsLong(session), true);
     return track(
         leased,
         session,
         leader,
         limit ->
             through
-                .keepAlive(leader, complete, limit)
+                .keepAlive(leader, message, limit)
                 .whenComplete((reply, _) -> leasedUntilNanos = clock.nanos() + coveredNanos(reply)),
         LeasedKeepAlive.Reply::alive);
   }
@@ -109,15 +103,9 @@ public final class KeepAliveSender {
   }
 
   CompletableFuture<KeepAlive.Reply> send(MetaSession session, HostPort leader) {
-    var message = new KeepAlive(session.id(), position(session));
+    var message = new KeepAlive(session.id(), positions.applyAsLong(session));
     return track(
         plain, session, leader, limit -> calls.keepAlive(leader, message, limit), reply -> reply);
-  }
-
-  private long position(MetaSession session) {
-    return leaders.level() >= FeatureLevel.SCALE
-        ? positions.applyAsLong(session)
-        : KeepAlive.NO_POSITION;
   }
 
   private <R> CompletableFuture<R> track(

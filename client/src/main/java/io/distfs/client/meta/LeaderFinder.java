@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
@@ -84,8 +85,8 @@ final class LeaderFinder {
   /** The probes in flight. */
   private final Map<HostPort, CompletableFuture<ClusterState>> probes = new ConcurrentHashMap<>();
 
-  /** As a leader last told; 0 before that. */
-  private volatile int level;
+  /** The highest that a server has told; 0 before that. */
+  private final AtomicInteger level = new AtomicInteger();
 
   private volatile int sessions;
 
@@ -281,7 +282,12 @@ final class LeaderFinder {
 
   /** The feature level, or a lower one. */
   int level() {
-    return level;
+    return level.get();
+  }
+
+  /** Asks the leader for the feature level. */
+  int askLevel(Deadline deadline) {
+    return Waiting.onTransfer(calls.cluster(await(deadline), RESPONSE_LIMIT)).local().level();
   }
 
   /** The cluster's open sessions; 0 if no leader has reported them. */
@@ -445,11 +451,11 @@ final class LeaderFinder {
     long _ = answers.incrementAndGet();
 
     learn(state.map());
+    int _ = level.accumulateAndGet(state.local().level(), Math::max);
     ServerId leads = state.leader();
     if (leads == null) {
       lastFailure = "server " + state.answering() + " knows no leader";
     } else if (leads.equals(state.answering())) {
-      level = state.local().level();
       nonVoters =
           state.local().servers().stream()
               .filter(each -> !each.voter())

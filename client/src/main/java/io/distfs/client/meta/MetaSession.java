@@ -249,7 +249,7 @@ public final class MetaSession {
   /**
    * Sends the first command of an inherited session.
    *
-   * @param isOptional whether the numbers have no gap, so that servers without this command will do
+   * @param isOptional whether the numbers have no gap, so that the session outlives a refusal
    */
   void resume(UUID nonce, boolean isOptional) {
     var _ =

@@ -22,6 +22,7 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.inspect.WaitReason;
 import io.distfs.shared.key.Scope;
 import io.distfs.shared.message.Answer;
+import io.distfs.shared.message.FeatureLevel;
 import io.distfs.shared.message.KeepAlive;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
@@ -188,7 +189,7 @@ public final class MetadataClient implements AutoCloseable {
    * when cluster and client start together.
    *
    * @throws FsException ETIMEDOUT, naming the servers, if none answers within 5 seconds, or none
-   *     leads by the deadline of an operation
+   *     leads by the deadline of an operation; EOPNOTSUPP if the feature level is too low
    */
   public void connect() {
     connect(SILENCE_LIMIT, deadline, why -> LOG.debug("no server yet: {}", why));
@@ -213,9 +214,20 @@ public final class MetadataClient implements AutoCloseable {
     if (leader == null) {
       leader = leaders.await(silence, busy, end);
     }
+    requireSupportedLevel();
     LOG.info("connected; leader is {}", leader);
     readOnly = firstSession(end).readOnly;
     startTicking();
+  }
+
+  /** Internal: see {@link FeatureLevel#requireSupported}. Needs no session. */
+  public void requireSupportedLevel() {
+    if (leaders.level() < FeatureLevel.SCALE) {
+      // The server that told it may have been behind. The leader is not, once it has served a
+      // query.
+      Answer _ = queryPatiently(new Query.StatFilesystem());
+      FeatureLevel.requireSupported(leaders.askLevel(Deadline.in(clock, deadline)));
+    }
   }
 
   /** Only a scoped key is refused a plain session, so no other key pays for the query. */

@@ -38,9 +38,8 @@ import org.slf4j.LoggerFactory;
  * never is an inode freed under an open that succeeded. One that is only referred to, and opened
  * later, has to be {@linkplain #keeps kept}.
  *
- * <p>From feature level 16 the replies to keep-alives bring the new orphans. If none is held here,
- * the client commits nothing, and only advances the {@linkplain #position position} that its
- * keep-alives carry.
+ * <p>The replies to keep-alives bring the new orphans. If none is held here, the client commits
+ * nothing, and only advances the {@linkplain #position position} that its keep-alives carry.
  */
 final class OrphanReporter {
   private static final Logger LOG = LoggerFactory.getLogger(OrphanReporter.class);

@@ -172,11 +172,6 @@ public final class NodeChanges {
     Effect _ = mutator.change(removal, () -> claimer.beforeRemoval(parent, name));
   }
 
-  /** Whether the servers take removals with {@link RemovalRuns}. */
-  public boolean takesRuns() {
-    return behind.leases().hasHint(LeasedKeepAlive.Hint.RESILIENCE);
-  }
-
   /**
    * What takes another file's place has to be there first: who writes, renames and crashes is left
    * with the old content or the new, as on ext4. Where close(2) does not wait, so it is for any new
@@ -248,8 +243,7 @@ public final class NodeChanges {
     boolean matters =
         rename.flags() == 0
             && !rename.parent().equals(rename.newParent())
-            && behind.leases().hasHint(LeasedKeepAlive.Hint.QUOTAS)
-            && takesRuns();
+            && behind.leases().hasHint(LeasedKeepAlive.Hint.QUOTAS);
     Attributes target =
         matters ? resolver.cache().lastKnown(rename.newParent(), rename.newName()) : null;
     return target == null || !files.opens().holds(target.inode())

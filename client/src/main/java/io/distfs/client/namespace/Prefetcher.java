@@ -9,7 +9,6 @@ import io.distfs.client.file.MapSource;
 import io.distfs.client.meta.MetadataClient;
 import io.distfs.client.namespace.ListingIndex.Kind;
 import io.distfs.client.trace.CallTrace;
-import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.DirectoryEntry;
@@ -29,7 +28,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -48,9 +46,6 @@ public final class Prefetcher implements MapSource {
 
   /** A caller waits no longer for a request, whose leader may be gone. */
   private static final long WAIT_MILLIS_MAX = 2000;
-
-  /** An older leader may have been upgraded by then. */
-  private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final MetadataClient metadata;
   private final MetadataCache cache;
@@ -75,10 +70,6 @@ public final class Prefetcher implements MapSource {
   private int requests;
 
   private volatile Predicate<InodeId> isMapped = _ -> false;
-  private volatile long unsupportedUntilNanos;
-
-  /** A leader of version 0.2.0 knows the other prefetches, but not GetNames and GetInodes. */
-  private volatile long namesUnsupportedUntilNanos;
 
   public Prefetcher(
       MetadataClient metadata,
@@ -94,8 +85,6 @@ public final class Prefetcher implements MapSource {
     this.maps = new PrefetchedMaps(cache, validity);
     this.run = new FileRun(index, maps::get);
     this.listings = new ListingPolicy(clock);
-    this.namesUnsupportedUntilNanos = clock.nanos();
-    this.unsupportedUntilNanos = clock.nanos();
   }
 
   /** From now on skips these files, whose maps are cached elsewhere. */
@@ -140,7 +129,7 @@ public final class Prefetcher implements MapSource {
 
   /** Whether a listing may omit the attributes of files, which can be fetched in batches later. */
   boolean omitsAttributes() {
-    return isEnabled(Kind.ATTRIBUTES) && !listings.fetchesAttributes();
+    return validity.isByLease() && !listings.fetchesAttributes();
   }
 
   /** A lookup has found an entry without attributes, which may be cached afterwards. */
@@ -151,7 +140,7 @@ public final class Prefetcher implements MapSource {
   /** Caches the attributes of a page of inodes, as far as that needs no recall. Blocks. */
   void fetchAttributes(List<InodeId> inodes) {
     List<InodeId> missing = inodes.stream().filter(inode -> cache.known(inode) == null).toList();
-    if (!missing.isEmpty() && isEnabled(Kind.ATTRIBUTES)) {
+    if (!missing.isEmpty() && validity.isByLease()) {
       send(new Query.GetInodes(missing));
     }
     lock.lock();
@@ -190,7 +179,7 @@ public final class Prefetcher implements MapSource {
   void received(InodeId directory, List<DirectoryEntry> page, boolean isFirst) {
     lock.lock();
     try {
-      if (isEnabled(Kind.LISTING)) {
+      if (validity.isByLease()) {
         index.add(directory, page, isFirst);
       }
     } finally {
@@ -241,7 +230,7 @@ public final class Prefetcher implements MapSource {
   }
 
   private void demand(Kind kind, InodeId inode, boolean fetchesUnlisted) {
-    if (!isEnabled(kind)) {
+    if (!validity.isByLease()) {
       return;
     }
     lock.lock();
@@ -257,13 +246,6 @@ public final class Prefetcher implements MapSource {
       lock.unlock();
     }
     boolean _ = awaitInFlight(inode);
-  }
-
-  private boolean isEnabled(Kind kind) {
-    long now = clock.nanos();
-    return validity.isByLease()
-        && now - unsupportedUntilNanos >= 0
-        && (kind != Kind.ATTRIBUTES || now - namesUnsupportedUntilNanos >= 0);
   }
 
   private boolean isAvailable(Kind kind, InodeId inode) {
@@ -286,7 +268,7 @@ public final class Prefetcher implements MapSource {
 
   @GuardedBy("lock")
   private void start(Kind kind, List<InodeId> batch) {
-    if (batch.isEmpty() || requests == REQUESTS_MAX || !isEnabled(kind)) {
+    if (batch.isEmpty() || requests == REQUESTS_MAX || !validity.isByLease()) {
       batch.forEach(policy(kind)::cancel);
       return;
     }
@@ -325,13 +307,6 @@ public final class Prefetcher implements MapSource {
         case Query.GetListings _, Query.GetNames _ -> fetchListings(query, sentNanos);
       }
     } catch (FsException e) {
-      if (e.errno() == Errno.EBADMSG) {
-        long until = clock.nanos() + RETRY_NANOS;
-        switch (query) {
-          case Query.GetInodes _, Query.GetNames _ -> namesUnsupportedUntilNanos = until;
-          case Query.GetFileMaps _, Query.GetListings _ -> unsupportedUntilNanos = until;
-        }
-      }
       LOG.debug("prefetch of {} inodes failed: {}", query.inodes().size(), e.getMessage());
     }
   }

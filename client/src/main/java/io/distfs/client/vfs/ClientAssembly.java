@@ -39,7 +39,6 @@ import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.InlineSegment;
 import io.distfs.shared.id.InodeId;
-import io.distfs.shared.message.LeasedKeepAlive;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import java.time.Duration;
@@ -115,9 +114,7 @@ final class ClientAssembly {
     BlockClient blocks =
         new BlockClient(
             calls, outside.placement(), maps(metadata), clock, deadline, settings.localReads());
-    // The leader gives this hint exactly from feature level 15.
-    blocks.batchWhile(
-        () -> behind.isOn() && behind.leases().hasHint(LeasedKeepAlive.Hint.RESILIENCE));
+    blocks.batchWhile(behind::isOn);
     CachedBlocks cached =
         new CachedBlocks(
             blocks, new BlockCache(settings.blockCacheBytes()), background, metadata::patience);

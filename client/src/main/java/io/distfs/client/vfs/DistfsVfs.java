@@ -286,7 +286,7 @@ final class DistfsVfs implements Vfs {
 
   @Override
   public void unlink(InodeId parent, FileName name, Credentials credentials, int process) {
-    long run = changes.takesRuns() ? runs.removing(parent, process) : 0;
+    long run = runs.removing(parent, process);
     arrivals.expect();
     Attributes before = cache.lastKnown(parent, name);
     changes.remove(
@@ -309,10 +309,6 @@ final class DistfsVfs implements Vfs {
 
   @Override
   public void removeDirectory(InodeId parent, FileName name, Credentials credentials, int process) {
-    if (!changes.takesRuns()) {
-      removeDirectory(parent, name, credentials);
-      return;
-    }
     Attributes known = cache.lastKnown(parent, name);
     InodeId directory = (known != null ? known : resolver.lookup(parent, name)).inode();
     changes.remove(
@@ -574,7 +570,7 @@ final class DistfsVfs implements Vfs {
   @Override
   public OpenDirectory openDirectory(InodeId inode) {
     Attributes trash = cache.lastKnown(InodeId.ROOT, TrashArrivals.NAME);
-    if (trash != null && trash.inode().equals(inode) && changes.takesRuns()) {
+    if (trash != null && trash.inode().equals(inode)) {
       arrivals.await();
     }
     return limit.open(() -> listings.open(inode));

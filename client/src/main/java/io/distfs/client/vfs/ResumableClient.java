@@ -56,7 +56,6 @@ public final class ResumableClient {
   private final FileTransfer files;
   private final LeaseKeeper leases;
   private final DistfsClient.Monitored monitored;
-  private List<StateRecord.Remembered> remembered = List.of();
 
   /** A predecessor's handles, by the kernel's numbers, and its records that belong to none. */
   public record Reopened(
@@ -164,6 +163,7 @@ public final class ResumableClient {
   public void awaitLeader(Duration limit) {
     metadata.transfer().awaitLeader(Deadline.in(ClientClock.system(), limit));
     Answer _ = metadata.query(new Query.StatFilesystem());
+    metadata.requireSupportedLevel();
   }
 
   /** What the front end has to record with a handle. */
@@ -220,9 +220,10 @@ public final class ResumableClient {
               session, lost.stream().map(StateRecord.Dirty::inode).collect(Collectors.toSet()));
     }
     lost.forEach(files::lose);
-    remembered = state.left.all(StateRecord.Remembered.class);
-    remembered.forEach(leases::inherit);
-    forgetRemembered();
+    state
+        .left
+        .all(StateRecord.Remembered.class)
+        .forEach(unused -> metadata.journal().remove(unused.key()));
     metadata.transfer().resume();
     parts.locks().inherit(state.left);
     leases.setPaused(false);
@@ -233,11 +234,6 @@ public final class ResumableClient {
         .background()
         .execute(
             () -> lost.stream().limit(LOGGED_PATHS_MAX).forEach(dirty -> logPath(dirty.inode())));
-  }
-
-  private void forgetRemembered() {
-    remembered.forEach(command -> metadata.journal().remove(command.key()));
-    remembered = List.of();
   }
 
   private void logPath(InodeId inode) {
@@ -289,8 +285,6 @@ public final class ResumableClient {
     // Only now: a commit may have waited for a mount that waits for a lease of this one.
     leases.setPaused(true);
     await(deadline, "the servers do not respond", metadata.transfer()::freeze);
-    remembered = leases.remembered();
-    remembered.forEach(metadata.journal()::put);
   }
 
   private static void await(Deadline deadline, String obstacle, BooleanSupplier isDone) {
@@ -304,7 +298,6 @@ public final class ResumableClient {
 
   /** Undoes {@link #freeze}, also one that has failed. */
   public void thaw() {
-    forgetRemembered();
     metadata.transfer().thaw();
     files.resumeRedelivery();
     leases.setPaused(false);

@@ -19,13 +19,9 @@ import org.jspecify.annotations.Nullable;
 final class StatisticsCache {
   private static final long AGE_NANOS_MAX = Setting.CACHE_TIME.toNanos();
 
-  /** Servers that know no quotas may have been upgraded by then. */
-  private static final long UNSUPPORTED_NANOS = 30 * AGE_NANOS_MAX;
-
   private final MetadataClient metadata;
   private final ClientClock clock;
   private volatile @Nullable Cached last;
-  private volatile long unsupportedUntilNanos;
 
   /** With a null inode it holds for all. */
   private record Cached(
@@ -34,7 +30,6 @@ final class StatisticsCache {
   StatisticsCache(MetadataClient metadata, ClientClock clock) {
     this.metadata = metadata;
     this.clock = clock;
-    this.unsupportedUntilNanos = clock.nanos();
   }
 
   FilesystemStatistics get(InodeId inode) {
@@ -44,29 +39,14 @@ final class StatisticsCache {
         || now - known.askedNanos >= AGE_NANOS_MAX
         || (known.inode != null && !known.inode.equals(inode))) {
       known =
-          switch (ask(inode, now)) {
+          switch (askUsage(inode)) {
             case Answer.Usage usage ->
                 new Cached(usage.statistics(), usage.isEnabled() ? inode : null, now);
-            case Answer.Statistics whole -> new Cached(whole.statistics(), null, now);
             default -> throw new FsException(Errno.EPROTO, "unexpected response to statfs");
           };
       last = known;
     }
     return known.statistics;
-  }
-
-  private Answer ask(InodeId inode, long nowNanos) {
-    if (nowNanos - unsupportedUntilNanos >= 0) {
-      try {
-        return askUsage(inode);
-      } catch (FsException e) {
-        if (e.errno() != Errno.EBADMSG) {
-          throw e;
-        }
-        unsupportedUntilNanos = nowNanos + UNSUPPORTED_NANOS;
-      }
-    }
-    return metadata.query(new Query.StatFilesystem());
   }
 
   private Answer askUsage(InodeId inode) {

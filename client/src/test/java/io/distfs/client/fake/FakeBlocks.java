@@ -126,9 +126,6 @@ public final class FakeBlocks {
 
   synchronized ServerCalls.VectorBytes read(ServerId server, VectorRead read) {
     reads.incrementAndGet();
-    if (vectorRangesMax == 0) {
-      throw new FsException(Errno.EOPNOTSUPP, "unknown message kind");
-    }
     List<VectorRead.Part> parts = new ArrayList<>();
     List<ByteBuffer> buffers = new ArrayList<>();
     for (BlockRead range : read.ranges().stream().limit(vectorRangesMax).toList()) {

@@ -3,6 +3,7 @@ package io.distfs.client.fake;
 import io.distfs.client.block.Placement;
 import io.distfs.client.call.ServerCalls;
 import io.distfs.client.uplink.Uplink;
+import io.distfs.rules.row.Level;
 import io.distfs.rules.row.SessionIdentity;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.HostPort;
@@ -109,6 +110,10 @@ public class FakeCluster implements ServerCalls {
   private final ExecutorService worker =
       Executors.newSingleThreadExecutor(
           Thread.ofPlatform().daemon().name("fake-cluster").factory());
+
+  /** The feature level that the servers tell. */
+  public volatile int level = Level.HIGHEST;
+
   private volatile @Nullable ServerId leader = new ServerId(1);
 
   /** So many servers, three replicas or as many as there are. */
@@ -376,7 +381,12 @@ public class FakeCluster implements ServerCalls {
 
   @Override
   public CompletableFuture<ClusterState> cluster(HostPort to, Duration deadline) {
-    return call(to, "cluster", () -> new ClusterState(map, at(to), leader, List.of()));
+    return call(
+        to,
+        "cluster",
+        () ->
+            new ClusterState(
+                map, at(to), leader, List.of(), new ClusterState.Local(level, null, "", null)));
   }
 
   @Override

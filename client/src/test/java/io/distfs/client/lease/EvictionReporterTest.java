@@ -63,12 +63,4 @@ class EvictionReporterTest {
     clock.advance(Duration.ofSeconds(1));
     assertThat(report()).isNotEmpty().isEqualTo(first);
   }
-
-  @Test
-  void reportToAnOlderLeaderIsNotRepeated() {
-    response.completeExceptionally(new FsException(Errno.EOPNOTSUPP, "unknown kind"));
-    assertThat(report()).isNotEmpty();
-    clock.advance(Duration.ofSeconds(1));
-    assertThat(report()).isEmpty();
-  }
 }

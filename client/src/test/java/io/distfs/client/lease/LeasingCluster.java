@@ -4,7 +4,6 @@ import io.distfs.client.call.LeaseCalls;
 import io.distfs.client.fake.FakeCluster;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
-import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
@@ -46,9 +45,6 @@ import org.jspecify.annotations.Nullable;
 public final class LeasingCluster extends FakeCluster implements LeaseCalls {
   private static final int BELIEVED_MILLIS = 8000;
 
-  /** Whether the servers know leases. */
-  public volatile boolean knowsLeases = true;
-
   /** Whether answers bring any. */
   public volatile boolean gives = true;
 
@@ -66,12 +62,6 @@ public final class LeasingCluster extends FakeCluster implements LeaseCalls {
 
   /** What the leader says its clock shows, if anything. */
   public volatile @Nullable Timestamp time;
-
-  /** Whether it offers content leases. If not, it refuses keep-alives that take them. */
-  public volatile boolean offersContentLeases;
-
-  /** Whether the last keep-alive took content leases. */
-  public volatile boolean contentLeasesTaken;
 
   /** How often the leases of a session have lapsed. */
   public volatile int lapses;
@@ -112,23 +102,17 @@ public final class LeasingCluster extends FakeCluster implements LeaseCalls {
   @Override
   public CompletableFuture<LeasedKeepAlive.Reply> keepAlive(
       HostPort to, LeasedKeepAlive message, Duration deadline) {
-    contentLeasesTaken = message.takesContentLeases();
-    if (message.takesContentLeases() && !offersContentLeases) {
-      return CompletableFuture.failedFuture(new FsException(Errno.EBADMSG, "trailing bytes"));
-    }
-    return known(
-        () ->
-            keepAlive(to, new KeepAlive(message.session()), deadline)
-                .thenApply(
-                    alive ->
-                        new LeasedKeepAlive.Reply(
-                            alive,
-                            generation(),
-                            BELIEVED_MILLIS,
-                            hasRoom && !isInlineFull,
-                            time,
-                            offersContentLeases,
-                            isInlineFull)));
+    return keepAlive(to, new KeepAlive(message.session()), deadline)
+        .thenApply(
+            alive ->
+                new LeasedKeepAlive.Reply(
+                    alive,
+                    generation(),
+                    BELIEVED_MILLIS,
+                    hasRoom && !isInlineFull,
+                    time,
+                    true,
+                    isInlineFull));
   }
 
   @Override
@@ -144,10 +128,8 @@ public final class LeasingCluster extends FakeCluster implements LeaseCalls {
               .toList();
       return CompletableFuture.completedFuture(new LeasedQuery.Reply(generation(), leases, answer));
     }
-    return known(
-        () ->
-            query(to, message.query(), deadline)
-                .thenApply(answer -> answered(message.session(), message.query(), answer)));
+    return query(to, message.query(), deadline)
+        .thenApply(answer -> answered(message.session(), message.query(), answer));
   }
 
   private synchronized LeasedQuery.Reply answered(SessionId by, Query query, Answer answer) {
@@ -166,24 +148,20 @@ public final class LeasingCluster extends FakeCluster implements LeaseCalls {
   @Override
   public CompletableFuture<LeasedOutcome> mutateLeased(
       HostPort to, Command command, Duration deadline) {
-    return known(
-        () -> {
-          Set<InodeId> touched = touched(command.mutation());
-          List<AwaitLease.Wanted> inTheWay =
-              held(command.session(), touched).stream()
-                  .map(inode -> new AwaitLease.Wanted(inode, false))
-                  .toList();
-          Command carriedOut =
-              inTheWay.isEmpty()
-                  ? command
-                  : new Command(
-                      command.session(),
-                      command.sequence(),
-                      command.lowestOpen(),
-                      new Mutation.NotYet()); // it uses the number up
-          return mutate(to, carriedOut, deadline)
-              .thenApply(outcome -> ended(command, outcome, inTheWay));
-        });
+    Set<InodeId> touched = touched(command.mutation());
+    List<AwaitLease.Wanted> inTheWay =
+        held(command.session(), touched).stream()
+            .map(inode -> new AwaitLease.Wanted(inode, false))
+            .toList();
+    Command carriedOut =
+        inTheWay.isEmpty()
+            ? command
+            : new Command(
+                command.session(),
+                command.sequence(),
+                command.lowestOpen(),
+                new Mutation.NotYet()); // it uses the number up
+    return mutate(to, carriedOut, deadline).thenApply(outcome -> ended(command, outcome, inTheWay));
   }
 
   private synchronized LeasedOutcome ended(
@@ -318,15 +296,5 @@ public final class LeasingCluster extends FakeCluster implements LeaseCalls {
           });
     }
     answers.forEach(Runnable::run);
-  }
-
-  private interface Call<T> {
-    CompletableFuture<T> make();
-  }
-
-  private <T> CompletableFuture<T> known(Call<T> call) {
-    return knowsLeases
-        ? call.make()
-        : CompletableFuture.failedFuture(new FsException(Errno.EOPNOTSUPP, "no leases"));
   }
 }

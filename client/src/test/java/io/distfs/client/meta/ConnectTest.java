@@ -13,6 +13,7 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.FeatureLevel;
+import io.distfs.shared.message.Query;
 import io.distfs.shared.message.ServerStatus;
 import java.time.Duration;
 import java.util.List;
@@ -100,6 +101,31 @@ class ConnectTest {
   }
 
   @Test
+  void clusterBelowThePreviousReleaseIsRefusedWithTheRemedy() {
+    cluster.level = FeatureLevel.SCALE - 1;
+
+    assertThatThrownBy(client::connect)
+        .hasMessageContainingAll("EOPNOTSUPP", "feature level 15", "distfs upgrade --now");
+    assertThat(client.sessionIfAlive()).isNull();
+  }
+
+  @Test
+  void leaderThatHasYetToReplayItsLogIsAskedForTheLevelAgain() {
+    cluster.level = FeatureLevel.SCALE - 1;
+    cluster.faults =
+        message -> {
+          if (message instanceof Query) {
+            cluster.level = FeatureLevel.SCALE;
+          }
+          return FakeCluster.Fault.NONE;
+        };
+
+    client.connect();
+
+    assertThat(client.session().id()).isEqualTo(cluster.session());
+  }
+
+  @Test
   void leaderMayTakeLongToBeElected() {
     cluster.elect();
     CompletableFuture<Void> connected = connecting();
@@ -164,7 +190,7 @@ class ConnectTest {
             .toList();
     ClusterState.Local ofLeader =
         new ClusterState.Local(
-            FeatureLevel.LEARNERS, null, "", null, List.of(), List.of(), List.of(), roles);
+            FeatureLevel.HIGHEST, null, "", null, List.of(), List.of(), List.of(), roles);
     FakeCluster nine =
         new FakeCluster(9) {
           @Override

@@ -98,10 +98,9 @@ class FragmentedReadTest {
     assertThat(cluster.blocks.readBytes.get()).isLessThan(SIZE);
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 7})
-  void olderAndSlowServersSendNoMoreBytes(int rangesPerResponse) {
-    cluster.blocks.vectorRangesMax = rangesPerResponse;
+  @Test
+  void slowServersSendNoMoreBytes() {
+    cluster.blocks.vectorRangesMax = 7;
     assertReads(fragment(1400, PAGE), 0, SIZE, REQUEST);
     assertThat(cluster.blocks.readBytes.get()).isLessThan(SIZE * 3L / 2);
   }

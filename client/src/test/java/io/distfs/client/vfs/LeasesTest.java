@@ -66,18 +66,6 @@ class LeasesTest {
   }
 
   @Test
-  void contentLeasesAreTakenOnlyWhileTheLeaderOffersThem() {
-    cluster.offersContentLeases = true;
-    one.takeLeases(_ -> {});
-    await().until(() -> cluster.contentLeasesTaken);
-
-    cluster.offersContentLeases = false; // its upgrade is rolled back
-
-    await().until(() -> !cluster.contentLeasesTaken);
-    assertThat(one.vfs.hasLeases()).isTrue();
-  }
-
-  @Test
   void negativeEntriesEndWhenAnotherClientCreatesTheName() {
     takeLeases();
     for (int round = 0; round < 30; round++) {
@@ -192,37 +180,6 @@ class LeasesTest {
     cluster.lapses = 1;
     await().until(() -> forgotten.contains(file.inode()));
     other.vfs.release(file);
-  }
-
-  @Test
-  void withServersThatKnowNoneAllIsAsBefore() {
-    cluster.knowsLeases = false;
-    takeLeases();
-    one.vfs.release(one.create("f"));
-    InodeId inode = other.lookup("f").inode();
-    int asked = cluster.queries.get();
-    assertThat(other.lookup("f").inode()).isEqualTo(inode);
-    assertThat(cluster.queries.get()).isEqualTo(asked);
-    assertThat(other.vfs.hasLeases()).isFalse();
-    pass(2 * SECOND_NANOS);
-    assertThat(other.lookup("f").inode()).isEqualTo(inode);
-    assertThat(cluster.queries.get()).isGreaterThan(asked);
-    assertThat(cluster.givenBack).hasValue(0);
-  }
-
-  /** An upgrade that is taken back, or a server that joins with an older version. */
-  @Test
-  void leasesEndWithTheServersThatKnewThem() {
-    takeLeases();
-    one.vfs.release(one.create("f"));
-    InodeId inode = other.lookup("f").inode();
-    cluster.knowsLeases = false;
-    pass(2 * SECOND_NANOS);
-    assertThat(other.lookup("f").inode()).isEqualTo(inode);
-    await().until(() -> !other.vfs.hasLeases());
-    one.vfs.unlink(InodeId.ROOT, FileName.of("f"), Credentials.ROOT);
-    pass(2 * SECOND_NANOS);
-    TestClient.assertErrno(Errno.ENOENT, () -> other.lookup("f"));
   }
 
   @Test

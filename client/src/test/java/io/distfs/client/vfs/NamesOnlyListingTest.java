@@ -4,8 +4,6 @@ import static io.distfs.client.vfs.ColdMount.WHO;
 import static io.distfs.shared.id.InodeId.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distfs.shared.error.Errno;
-import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.id.InodeId;
@@ -95,20 +93,6 @@ class NamesOnlyListingTest {
     mount.requests.clear();
     assertThat(walk(ROOT, true)).isEqualTo(LARGE);
     assertThat(mount.sent(Query.class)).hasSizeLessThan(25);
-  }
-
-  @Test
-  void anOlderLeaderStillServesListingsInBatches() {
-    plantTree();
-    mount.server =
-        request -> {
-          if (request instanceof Query.GetNames || request instanceof Query.GetInodes) {
-            throw new FsException(Errno.EBADMSG, "unknown query");
-          }
-        };
-    assertThat(walk(ROOT, false)).isEqualTo(LARGE);
-    assertThat(mount.sent(Query.GetNames.class)).hasSizeBetween(1, 2);
-    assertThat(mount.sent(Query.class)).hasSizeLessThan(50);
   }
 
   private InodeId plantLarge() {

@@ -139,15 +139,6 @@ class PrefetchTest {
   }
 
   @Test
-  void olderLeaderIsAskedOnce() {
-    plantTree(2, 4, 10);
-    begin();
-    prefetchFailure = Errno.EBADMSG;
-    assertThat(walk(ROOT, this::check)).isEqualTo(80);
-    assertThat(queries).filteredOn(Query.Prefetch.class::isInstance).hasSize(1);
-  }
-
-  @Test
   void failuresReachNoCaller() {
     plantTree(2, 4, 10);
     begin();

@@ -1,9 +1,6 @@
 package io.distfs.mount.monitor;
 
-import io.distfs.client.call.Waiting;
 import io.distfs.client.trace.ClientProbe;
-import io.distfs.shared.error.Errno;
-import io.distfs.shared.error.FsException;
 import io.distfs.shared.inspect.Holder;
 import io.distfs.shared.inspect.MountReport;
 import io.distfs.shared.inspect.WaitReason;
@@ -20,14 +17,10 @@ final class MountReporter implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(MountReporter.class);
   static final Duration TICK = Duration.ofMillis(500);
 
-  /** Older servers refuse reports, but may be upgraded. */
-  private static final Duration REFUSED_PAUSE = Duration.ofSeconds(30);
-
   private final ClientProbe client;
   private final CallMonitor calls;
   private final AtomicBoolean inFlight = new AtomicBoolean();
   private long dueNanos = System.nanoTime();
-  private volatile long refusedUntilNanos = System.nanoTime();
   private boolean knewLeader = true;
   private volatile boolean leaderless;
 
@@ -65,7 +58,7 @@ final class MountReporter implements Runnable {
           client.waitsForSpace() ? new CallMonitor.Cause(WaitReason.SPACE, null, now) : null);
     }
     boolean isDue = now - dueNanos >= 0 || calls.waitsForServers();
-    if (isDue && now - refusedUntilNanos >= 0 && !inFlight.get()) {
+    if (isDue && !inFlight.get()) {
       dueNanos = now + MountReport.PERIOD.toNanos();
       CompletableFuture<Optional<Holder>> response = client.report(calls.totals());
       inFlight.set(true);
@@ -82,10 +75,6 @@ final class MountReporter implements Runnable {
   private void ended(@Nullable Throwable failure) {
     if (failure != null) {
       LOG.debug("the leader did not take a report: {}", failure.toString());
-      if (Waiting.failure(failure) instanceof FsException known
-          && known.errno() == Errno.EOPNOTSUPP) {
-        refusedUntilNanos = System.nanoTime() + REFUSED_PAUSE.toNanos();
-      }
     }
     inFlight.set(false);
   }
