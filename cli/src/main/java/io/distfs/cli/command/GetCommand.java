@@ -65,9 +65,7 @@ final class GetCommand implements Callable<Integer> {
     return ExitCodes.OK;
   }
 
-  /**
-   * From the mount, which serves every user; from the servers if they are named, or it is too old.
-   */
+  /** From the mount, which serves every user; from the servers if they are named, or it fails. */
   private List<DirectoryAttribute.Line> lines() throws IOException {
     if (ClusterDirectory.fromRoot(
             options, path, key != null && SettingText.parseKey(key).isOfBackups())

@@ -113,7 +113,7 @@ final class ServerChecks {
 
   private void clock(HostPort server, @Nullable Long skewMillis) throws IOException {
     if (skewMillis == null) {
-      throw new IOException("the server is too old to report it, or this machine's key is scoped");
+      throw new IOException("this machine's key is scoped, so the server does not report it");
     }
     if (Math.abs(skewMillis) > SKEW_MILLIS_MAX) {
       findings.warning(

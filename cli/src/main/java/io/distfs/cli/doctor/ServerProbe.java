@@ -39,7 +39,7 @@ final class ServerProbe implements AutoCloseable {
    * What a server said.
    *
    * @param skewMillis how far its clock is certainly ahead of this machine's, negative if behind;
-   *     null if it is too old to tell, or the key is scoped
+   *     null if the key is scoped
    */
   record Result(ClusterState state, @Nullable Long skewMillis) {}
 

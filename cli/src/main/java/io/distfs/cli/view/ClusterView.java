@@ -257,7 +257,7 @@ public final class ClusterView {
     return isSlow ? "slow" : "alive";
   }
 
-  /** Null if the leader does not know yet, or is older than repair. */
+  /** Null if the leader does not know yet. */
   private @Nullable RepairView repair() {
     RepairStatus repair = state.local().repair();
     return repair == null ? null : new RepairView(repair);

@@ -16,7 +16,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * Thread-safe.
  */
 final class FailedCloses {
-  /** Version 0.3 ignores a fence of this inode, but would reject a new type of record. */
+  /** A fence of no real inode, as 0.4.0 records it too. */
   static final StateRecord.Fence RECORD = new StateRecord.Fence(StateRecord.Errors.MOUNT, false);
 
   private final StateJournal journal;

@@ -130,8 +130,7 @@ public final class ServersHere {
     String socket = server.local().adminSocket();
     if (socket.isEmpty()) {
       throw new FsException(
-          Errno.EOPNOTSUPP,
-          "server " + server.answering() + " is too old or still starting: upgrade it first");
+          Errno.EOPNOTSUPP, "server " + server.answering() + "  is still starting; try again");
     }
     return AdminCall.ask(Path.of(socket), kind, header.duplicate(), SOCKET_LIMIT);
   }

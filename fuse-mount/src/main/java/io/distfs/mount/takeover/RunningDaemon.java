@@ -40,7 +40,7 @@ public final class RunningDaemon {
 
   static NotTakenOverException absent(LocalMount mount) {
     return new NotTakenOverException(
-        "no daemon listens at %s. One of version 0.2.0 or older cannot be replaced: unmount, and mount again"
+        "no daemon listens at %s; unmount, and mount again"
             .formatted(TakeOverService.socket(mount.device(), mount.owner())));
   }
 

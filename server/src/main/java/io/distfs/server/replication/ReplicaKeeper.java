@@ -74,7 +74,7 @@ public final class ReplicaKeeper {
     }
   }
 
-  /** Streams the block, which needs no memory for it and works with servers of every version. */
+  /** Streams the block, which needs no memory for it. */
   private boolean copyFromOneSource(BlockInfo row) {
     for (ServerId source : row.servers()) {
       HostPort address = source.equals(self) ? null : peers.address(source);

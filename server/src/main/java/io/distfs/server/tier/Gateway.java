@@ -26,9 +26,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves {@code BLOCK_READ} for moved blocks, as if this server held a replica. Older mounts read
- * all moved data this way; newer ones what they cannot get from a data shard. Thread-safe; never
- * blocks its caller.
+ * Serves {@code BLOCK_READ} for moved blocks, as if this server held a replica. Clients read this
+ * way what they cannot get from a data shard. Thread-safe; never blocks its caller.
  *
  * <p>An outage behind the gateway gives EBUSY. With EAGAIN or a timeout, a mount would suspect this
  * server and keep its writes away.
@@ -36,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class Gateway {
   private static final int UNIT = BlockInfo.CHECKSUM_UNIT_BYTES;
 
-  /** Older mounts do not repeat a read that has failed, so the gateway does for this long. */
+  /** A read that fails is repeated for this long before the client gets EBUSY. */
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
   private static final Duration RETRY_PAUSE = Duration.ofMillis(500);

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param clockMillis its Unix time
  * @param diskErrors since its start; 0 once the last one is an hour old
  * @param disks empty unless requested
- * @param metadataDisk null unless requested, and from servers older than 0.3.0
+ * @param metadataDisk null unless requested
  * @param times of its disks; sent only with {@code metadataDisk}
  * @param taskProblems its background tasks that are blocked or failing; empty unless requested
  */

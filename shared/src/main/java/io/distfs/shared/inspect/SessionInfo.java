@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * One session as the leader sees it. Immutable.
  *
  * @param lastSeenMillis time since its last request
- * @param report its latest; null for library clients and older mounts
+ * @param report its latest; null for library clients
  * @param perSecond between its two latest reports; zero once these are old
  */
 public record SessionInfo(

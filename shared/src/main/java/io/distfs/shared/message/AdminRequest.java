@@ -18,7 +18,7 @@ public sealed interface AdminRequest {
    */
   record MakeToken(Token.Role role, long seconds, int uses, @Nullable Scope scope)
       implements AdminRequest {
-    /** Without a scope, as every server understands it. */
+    /** Without a scope. */
     public MakeToken(Token.Role role, long seconds, int uses) {
       this(role, seconds, uses, null);
     }

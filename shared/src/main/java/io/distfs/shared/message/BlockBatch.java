@@ -6,8 +6,7 @@ import java.util.List;
 
 /**
  * Small blocks that travel down one chain together, and share each server's fsync. The payload
- * holds their bytes in order. The response has a {@link BlockPiece.Reply} for each. Sent only from
- * feature level 15, which proves that the whole chain knows it.
+ * holds their bytes in order. The response has a {@link BlockPiece.Reply} for each.
  *
  * @param blocks each as its only chunk, all with the same chain
  */

@@ -64,7 +64,7 @@ public record ClusterState(
     return answering.equals(leader);
   }
 
-  /** What has been observed of a server; nothing if the responding one is older than 0.3.0. */
+  /** What has been observed of a server. */
   public ServerObservation observation(ServerId server) {
     return local.observations.stream()
         .filter(each -> each.server().equals(server))

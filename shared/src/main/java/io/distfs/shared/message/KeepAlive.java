@@ -7,13 +7,13 @@ import org.jspecify.annotations.Nullable;
  * A session says that it is alive; to the leader. Errno ESTALE if the session is gone.
  *
  * @param orphanPosition every orphan up to this sequence that the session holds is in a committed
- *     {@link Mutation.ReportHeld}. Leaders that do not know feature level 16 respond EBADMSG to it
+ *     {@link Mutation.ReportHeld}
  */
 public record KeepAlive(SessionId session, long orphanPosition) {
   /** In place of an orphan position: the session commits all its reports. */
   public static final long NO_POSITION = -1;
 
-  /** In the form that every leader reads. */
+  /** Without a position. */
   public KeepAlive(SessionId session) {
     this(session, NO_POSITION);
   }
@@ -35,7 +35,7 @@ public record KeepAlive(SessionId session, long orphanPosition) {
       int sessionMillis,
       int sessions,
       @Nullable OrphanPage orphans) {
-    /** In the form that every client reads. */
+    /** To a request without a position. */
     public Reply(long orphanSequence, long clusterEpoch, int sessionMillis) {
       this(orphanSequence, clusterEpoch, sessionMillis, 0, null);
     }

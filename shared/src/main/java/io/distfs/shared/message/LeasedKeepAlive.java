@@ -7,14 +7,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A session with leases says that it is alive, each second; to the leader. Errno ESTALE if the
- * session is gone, EOPNOTSUPP as long as the cluster has no leases.
+ * session is gone.
  *
  * @param generation in which the session is: it believes nothing of an older one, and neither does
  *     its kernel
  * @param clean neither a write lease nor anything dirty is left of its commands up to this sequence
- * @param takesContentLeases accepts the offer of an earlier reply; older leaders respond EBADMSG
- * @param orphanPosition as in {@link KeepAlive}; any leader that offers content leases tolerates it
- * @param deliversLate the mount supports {@link Mutation.LateDelivery}; tolerated like the position
+ * @param takesContentLeases a mount of 0.4.0 sets it only after a reply has offered them
+ * @param orphanPosition as in {@link KeepAlive}
+ * @param deliversLate the mount supports {@link Mutation.LateDelivery}
  */
 public record LeasedKeepAlive(
     SessionId session,
@@ -36,7 +36,7 @@ public record LeasedKeepAlive(
 
   /** What a client adapts its changes to. */
   public enum Hint {
-    /** Feature level 15 is enabled: removals may carry runs, and all servers take block batches. */
+    /** Always given: mounts of 0.4.0 send removal runs and block batches only with it. */
     RESILIENCE,
     /** Some quota is set. */
     QUOTAS,
@@ -58,7 +58,7 @@ public record LeasedKeepAlive(
    * @param offersContentLeases whether it can send {@link AwaitRecall.Kind#DROP_ATTRIBUTES}
    * @param isInlineFull only the cap on inline data denies {@code hasRoom}: a client that puts all
    *     data into blocks may write behind
-   * @param hints about the filesystem; none from older leaders
+   * @param hints about the filesystem
    */
   public record Reply(
       KeepAlive.Reply alive,

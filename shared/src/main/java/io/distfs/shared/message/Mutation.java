@@ -91,7 +91,7 @@ public sealed interface Mutation {
    */
   record Unlink(InodeId parent, FileName name, Credentials credentials, long run)
       implements Mutation {
-    /** Without a run, as every server understands it. */
+    /** Without a run. */
     public Unlink(InodeId parent, FileName name, Credentials credentials) {
       this(parent, name, credentials, 0);
     }
@@ -106,7 +106,7 @@ public sealed interface Mutation {
   record RemoveDirectory(
       InodeId parent, FileName name, Credentials credentials, long run, long contentRun)
       implements Mutation {
-    /** Without runs, as every server understands it. */
+    /** Without runs. */
     public RemoveDirectory(InodeId parent, FileName name, Credentials credentials) {
       this(parent, name, credentials, 0, 0);
     }
@@ -373,7 +373,7 @@ public sealed interface Mutation {
    *     EACCES, and does not log it
    */
   record OpenSession(UUID nonce, ByteString client, @Nullable Scope scope) implements Mutation {
-    /** As every server understands it. */
+    /** Without a scope. */
     public OpenSession(UUID nonce, ByteString client) {
       this(nonce, client, null);
     }
