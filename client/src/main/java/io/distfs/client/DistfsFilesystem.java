@@ -1,5 +1,11 @@
 package io.distfs.client;
 
+import static io.distfs.shared.libc.OpenFlags.O_CREAT;
+import static io.distfs.shared.libc.OpenFlags.O_EXCL;
+import static io.distfs.shared.libc.OpenFlags.O_RDONLY;
+import static io.distfs.shared.libc.OpenFlags.O_TRUNC;
+import static io.distfs.shared.libc.OpenFlags.O_WRONLY;
+
 import io.distfs.client.call.CompoundCall;
 import io.distfs.client.machine.Machine;
 import io.distfs.client.nio.Caller;
@@ -119,7 +125,7 @@ public final class DistfsFilesystem implements AutoCloseable {
   private ReadStream openForReading(String path) {
     Attributes file = walk.resolve(path);
     requireRegular(path, file);
-    return new ReadStream(vfs, vfs.open(file.inode(), PathWalk.READ_ONLY, self));
+    return new ReadStream(vfs, vfs.open(file.inode(), O_RDONLY, self));
   }
 
   /** Makes a file, or replaces the content of the one there is; durable when this returns. */
@@ -157,10 +163,10 @@ public final class DistfsFilesystem implements AutoCloseable {
       }
       PathWalk.Place place = walk.place(path);
       NewMode mode = new NewMode(FILE_MODE, umask);
-      return vfs.create(place.parent(), place.name(), mode, PathWalk.CREATE_NEW, self);
+      return vfs.create(place.parent(), place.name(), mode, O_WRONLY | O_CREAT | O_EXCL, self);
     }
     requireRegular(path, file);
-    return vfs.open(file.inode(), PathWalk.TRUNCATE, self);
+    return vfs.open(file.inode(), O_WRONLY | O_TRUNC, self);
   }
 
   private static void requireRegular(String path, Attributes file) {

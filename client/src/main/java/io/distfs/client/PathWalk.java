@@ -13,14 +13,6 @@ import java.util.List;
 
 /** From paths to inodes, as path_resolution(7) has it. Thread-safe. */
 final class PathWalk {
-  /** Flags of open(2), as asm-generic/fcntl.h numbers them. */
-  static final int READ_ONLY = 0;
-
-  /** O_WRONLY, O_TRUNC. */
-  static final int TRUNCATE = 1 | 01000;
-
-  /** O_WRONLY, O_CREAT, O_EXCL. */
-  static final int CREATE_NEW = 1 | 0100 | 0200;
 
   private final PathResolver resolver;
 

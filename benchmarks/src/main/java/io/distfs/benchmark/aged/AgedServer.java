@@ -1,5 +1,7 @@
 package io.distfs.benchmark.aged;
 
+import static io.distfs.shared.libc.OpenFlags.O_WRONLY;
+
 import io.distfs.client.admin.AdminClient;
 import io.distfs.client.vfs.ClientSettings;
 import io.distfs.client.vfs.DistfsClient;
@@ -39,7 +41,6 @@ public final class AgedServer implements AutoCloseable {
       Pattern.compile("(?m)^distfs_task_rows_read_total\\{task=\"([^\"]+)\"} (\\S+)");
   private static final Duration POLL = Duration.ofMillis(20);
   private static final Duration ELECTION_MAX = Duration.ofMinutes(3);
-  private static final int WRITE_ONLY = 1;
 
   /** The block files may be larger than their filesystem. */
   private static final long CAPACITY_BYTES = 1L << 42;
@@ -109,7 +110,7 @@ public final class AgedServer implements AutoCloseable {
         DistfsClient.connect(ClientSettings.defaults(List.of(address), "sizing-bench"))) {
       FileName name = FileName.of("overwritten-" + System.currentTimeMillis());
       Vfs.OpenFile file =
-          vfs.create(InodeId.ROOT, name, new NewMode(0644, 0), WRITE_ONLY, Credentials.ROOT);
+          vfs.create(InodeId.ROOT, name, new NewMode(0644, 0), O_WRONLY, Credentials.ROOT);
       for (int bytes : List.of(1 << 20, 768 << 10)) {
         byte[] data = new byte[bytes];
         new SplittableRandom(bytes).nextBytes(data);

@@ -1,5 +1,9 @@
 package io.distfs.benchmark.fleet;
 
+import static io.distfs.shared.libc.OpenFlags.O_CREAT;
+import static io.distfs.shared.libc.OpenFlags.O_RDONLY;
+import static io.distfs.shared.libc.OpenFlags.O_WRONLY;
+
 import io.distfs.client.access.AccessTimePolicy;
 import io.distfs.client.journal.StateJournal;
 import io.distfs.client.machine.Enrolment;
@@ -32,9 +36,6 @@ import java.util.concurrent.ConcurrentHashMap;
  * from a seed, and every read checks it. Thread-safe.
  */
 final class ClientFiles implements AutoCloseable {
-  private static final int O_RDONLY = 0;
-  private static final int O_WRONLY = 1;
-  private static final int O_CREAT = 0100;
   private static final int REQUEST_BYTES = 128 << 10;
 
   /** Smaller than a mount's, since all clients share one machine. */

@@ -1,6 +1,6 @@
 package io.distfs.benchmark.mount;
 
-import io.distfs.shared.libc.RawFile;
+import io.distfs.shared.libc.OpenFlags;
 import io.distfs.shared.workload.AppendWorkload;
 import io.distfs.shared.workload.RandomWorkload;
 import io.distfs.shared.workload.SequentialWorkload;
@@ -144,7 +144,7 @@ public final class Suite {
     Path cold = cold(file);
     RandomWorkload reads = new RandomWorkload(cold, RANDOM_READ_THREADS, nanos);
     reads.read("rand_read_4k_16t", 0, report);
-    reads.read("rand_read_4k_16t_direct", RawFile.O_DIRECT, report);
+    reads.read("rand_read_4k_16t_direct", OpenFlags.O_DIRECT, report);
     new RandomWorkload(cold, 1, nanos).write("rand_write_4k_fdatasync", report);
   }
 

@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.distfs.shared.libc.OpenFlags;
 import io.distfs.shared.libc.RawFile;
 import io.distfs.shared.workload.Threads;
 import java.io.IOException;
@@ -88,7 +89,7 @@ final class FileWork {
   void probe(Path file, int reads) throws IOException, InterruptedException {
     long pages = Files.size(file) / PAGE_BYTES - 2;
     long seed = random.nextLong();
-    try (RawFile input = RawFile.openToRead(file, RawFile.O_DIRECT)) {
+    try (RawFile input = RawFile.openToRead(file, OpenFlags.O_DIRECT)) {
       Threads.runEach(
           PROBE_THREADS,
           thread -> {

@@ -1,6 +1,7 @@
 package io.distfs.cli.bench;
 
 import io.distfs.shared.config.ByteSize;
+import io.distfs.shared.libc.OpenFlags;
 import io.distfs.shared.libc.RawFile;
 import io.distfs.shared.workload.AppendWorkload;
 import io.distfs.shared.workload.RandomWorkload;
@@ -51,9 +52,9 @@ public record Benchmark(int mebibytes, int files, int threads, Duration randomTi
   private void largeFile(Path file, Report report) throws IOException, InterruptedException {
     SequentialWorkload sequential = new SequentialWorkload(file, mebibytes);
     sequential.write("sequential_write", report);
-    sequential.read("sequential_read", RawFile.O_DIRECT, report);
+    sequential.read("sequential_read", OpenFlags.O_DIRECT, report);
     RandomWorkload random = new RandomWorkload(file, threads, randomTime.toNanos());
-    random.read("random_read_4k", RawFile.O_DIRECT, report);
+    random.read("random_read_4k", OpenFlags.O_DIRECT, report);
     random.write("random_write_4k", report);
     Files.delete(file);
   }

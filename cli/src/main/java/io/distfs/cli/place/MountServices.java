@@ -13,10 +13,8 @@ import io.distfs.shared.wire.ServiceAttribute;
 import io.distfs.shared.wire.WireLimits;
 import java.io.IOException;
 import java.lang.foreign.Arena;
-import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.lang.invoke.MethodHandle;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -26,25 +24,6 @@ import java.util.List;
 
 /** Asks a mount through its {@link ServiceAttribute}s, which every user may. Stateless. */
 public final class MountServices {
-  private static final MethodHandle GET =
-      LibC.function(
-          "lgetxattr",
-          FunctionDescriptor.of(
-              ValueLayout.JAVA_LONG,
-              ValueLayout.ADDRESS,
-              ValueLayout.ADDRESS,
-              ValueLayout.ADDRESS,
-              ValueLayout.JAVA_LONG));
-  private static final MethodHandle SET =
-      LibC.function(
-          "lsetxattr",
-          FunctionDescriptor.of(
-              ValueLayout.JAVA_INT,
-              ValueLayout.ADDRESS,
-              ValueLayout.ADDRESS,
-              ValueLayout.ADDRESS,
-              ValueLayout.JAVA_LONG,
-              ValueLayout.JAVA_INT));
 
   private MountServices() {}
 
@@ -76,48 +55,22 @@ public final class MountServices {
   static Answer get(Path path, String name) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment value = arena.allocate(WireLimits.XATTR_VALUE_BYTES_MAX);
-      long length;
-      try {
-        length =
-            (long)
-                GET.invokeExact(
-                    LibC.state(),
-                    LibC.path(arena, path.toString()),
-                    arena.allocateFrom(name),
-                    value,
-                    value.byteSize());
-      } catch (Throwable e) {
-        throw LibC.unexpected(e);
-      }
-      require(length >= 0, path);
+      long length = LibC.LGETXATTR.tryCall(path, name, value, value.byteSize());
+      require(length, path);
       return AnswerCodec.decode(
           ByteBuffer.wrap(value.asSlice(0, length).toArray(ValueLayout.JAVA_BYTE)));
     }
   }
 
   static void set(Path path, String name, byte[] value) {
-    int status;
-    try (Arena arena = Arena.ofConfined()) {
-      status =
-          (int)
-              SET.invokeExact(
-                  LibC.state(),
-                  LibC.path(arena, path.toString()),
-                  arena.allocateFrom(name),
-                  arena.allocateFrom(ValueLayout.JAVA_BYTE, value),
-                  (long) value.length,
-                  0);
-    } catch (Throwable e) {
-      throw LibC.unexpected(e);
-    }
-    require(status == 0, path);
+    require(LibC.LSETXATTR.tryCall(path, name, value, value.length, 0), path);
   }
 
-  private static void require(boolean hasSucceeded, Path path) {
-    if (hasSucceeded) {
+  private static void require(long result, Path path) {
+    if (result >= 0) {
       return;
     }
-    Errno errno = Errno.of(LibC.errno(LibC.state()));
+    Errno errno = LibC.errno(result);
     throw new FsException(errno, path + ": " + errno.words());
   }
 }

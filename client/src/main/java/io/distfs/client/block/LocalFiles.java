@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.libc.OpenFlags;
 import io.distfs.shared.libc.RawFile;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
@@ -136,7 +137,7 @@ final class LocalFiles implements AutoCloseable {
     }
     RawFile cached = RawFile.openToRead(path, 0);
     try {
-      return new Opened(cached, RawFile.openToRead(path, RawFile.O_DIRECT));
+      return new Opened(cached, RawFile.openToRead(path, OpenFlags.O_DIRECT));
     } catch (FsException e) {
       LOG.debug("{}: O_DIRECT is refused", path, e);
       return new Opened(cached, null);

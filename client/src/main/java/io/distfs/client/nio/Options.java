@@ -1,5 +1,11 @@
 package io.distfs.client.nio;
 
+import static io.distfs.shared.libc.OpenFlags.O_APPEND;
+import static io.distfs.shared.libc.OpenFlags.O_EXCL;
+import static io.distfs.shared.libc.OpenFlags.O_RDWR;
+import static io.distfs.shared.libc.OpenFlags.O_TRUNC;
+import static io.distfs.shared.libc.OpenFlags.O_WRONLY;
+
 import java.nio.file.CopyOption;
 import java.nio.file.LinkOption;
 import java.nio.file.OpenOption;
@@ -32,11 +38,6 @@ final class Options {
       boolean followsLinks,
       boolean deletes,
       boolean syncs) {
-    private static final int O_WRONLY = 1;
-    private static final int O_RDWR = 2;
-    private static final int O_EXCL = 0200;
-    private static final int O_TRUNC = 01000;
-    private static final int O_APPEND = 02000;
 
     static Open of(Set<? extends OpenOption> options) {
       requireKnown(

@@ -7,6 +7,7 @@ import io.distfs.client.lock.Locks;
 import io.distfs.client.trace.CallTrace;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.libc.OpenFlags;
 import io.distfs.shared.message.Mutation;
 import java.nio.ByteBuffer;
 
@@ -51,7 +52,7 @@ final class FileCalls {
 
   /** At the end of the file too, where nothing came of it. */
   private void wasRead(OpenHandle handle) {
-    if (!OpenFlags.has(handle.openFlags(), OpenFlags.NO_ACCESS_TIME)) {
+    if (!OpenFlags.has(handle.openFlags(), OpenFlags.O_NOATIME)) {
       handle.descriptor().wasRead(access);
     }
   }

@@ -14,6 +14,7 @@ import io.distfs.shared.fs.InodeFlags;
 import io.distfs.shared.fs.NewMode;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SnapshotIds;
+import io.distfs.shared.libc.OpenFlags;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +50,7 @@ final class FileOpener {
   /** As {@link Vfs#create}. */
   OpenHandle create(
       InodeId parent, FileName name, NewMode mode, int openFlags, Credentials credentials) {
-    boolean exclusive = OpenFlags.has(openFlags, OpenFlags.EXCLUSIVE);
+    boolean exclusive = OpenFlags.has(openFlags, OpenFlags.O_EXCL);
     NodeChanges.Created created = changes.create(parent, name, mode, exclusive, credentials);
     OpenDescriptor descriptor = created.descriptor();
     if (descriptor != null) {
@@ -67,17 +68,17 @@ final class FileOpener {
   /** As {@link Vfs#createUnnamed}. */
   OpenHandle createUnnamed(
       InodeId directory, NewMode mode, int openFlags, Credentials credentials) {
-    boolean linkable = !OpenFlags.has(openFlags, OpenFlags.EXCLUSIVE);
+    boolean linkable = !OpenFlags.has(openFlags, OpenFlags.O_EXCL);
     OpenDescriptor descriptor = changes.createUnnamed(directory, mode, linkable, credentials);
     return opened(descriptor, openFlags);
   }
 
   /** As {@link Vfs#open}. The step runs if the file is opened for writing or truncated. */
   OpenHandle open(InodeId inode, int openFlags, Credentials credentials, Runnable beforeWriting) {
-    boolean writes = (openFlags & OpenFlags.ACCESS_MODE) != OpenFlags.READ_ONLY;
+    boolean writes = !OpenFlags.isReadOnly(openFlags);
     requirePermitted(inode, openFlags);
     try {
-      if (OpenFlags.has(openFlags, OpenFlags.TRUNCATE)) {
+      if (OpenFlags.has(openFlags, OpenFlags.O_TRUNC)) {
         return opened(opens.openTruncated(inode, credentials, beforeWriting), openFlags);
       }
       if (writes) {
@@ -95,13 +96,13 @@ final class FileOpener {
   /** As {@link Vfs#openNameless}. */
   OpenHandle openNameless(InodeId inode, int openFlags, Credentials credentials) {
     requirePermitted(inode, openFlags);
-    boolean truncates = OpenFlags.has(openFlags, OpenFlags.TRUNCATE);
+    boolean truncates = OpenFlags.has(openFlags, OpenFlags.O_TRUNC);
     return opened(opens.openNameless(inode, truncates, credentials), openFlags);
   }
 
   /** Writes are buffered, so the server's refusal would come too late. */
   private void requirePermitted(InodeId inode, int openFlags) {
-    if (!OpenFlags.has(openFlags, OpenFlags.ACCESS_MODE | OpenFlags.TRUNCATE)) {
+    if (!OpenFlags.modifies(openFlags)) {
       return;
     }
     metadata.requireWritable();
@@ -113,13 +114,22 @@ final class FileOpener {
   private OpenHandle opened(OpenDescriptor descriptor, int openFlags) {
     InodeId inode = descriptor.inode();
     int inodeFlags = descriptor.inodeFlags();
-    if (OpenFlags.isForbidden(openFlags, inodeFlags)) {
+    if (isForbidden(openFlags, inodeFlags)) {
       opens.letGo(inode);
       throw new FsException(Errno.EPERM, "inode " + inode + " is immutable or append-only");
     }
-    boolean onlyAppends = OpenFlags.has(inodeFlags, InodeFlags.APPEND_ONLY);
+    boolean onlyAppends = (inodeFlags & InodeFlags.APPEND_ONLY) != 0;
     long number = locks.nextHandle(inode);
     descriptor.recordAs(number);
     return OpenHandle.of(descriptor, number, openFlags, onlyAppends);
+  }
+
+  /** Whether the flags of an inode forbid an open, as the kernel's {@code may_open} has it. */
+  private static boolean isForbidden(int openFlags, int inodeFlags) {
+    int forbidding =
+        OpenFlags.has(openFlags, OpenFlags.O_APPEND)
+            ? InodeFlags.IMMUTABLE
+            : InodeFlags.IMMUTABLE | InodeFlags.APPEND_ONLY;
+    return !OpenFlags.isReadOnly(openFlags) && (inodeFlags & forbidding) != 0;
   }
 }

@@ -5,6 +5,7 @@ import io.distfs.client.lock.Locks;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.libc.OpenFlags;
 
 /**
  * An open file as the front end holds it. Immutable.
@@ -17,7 +18,7 @@ record OpenHandle(OpenDescriptor descriptor, long number, int openFlags, boolean
     implements Vfs.OpenFile {
   /** A new or an inherited open. */
   static OpenHandle of(OpenDescriptor descriptor, long number, int openFlags, boolean onlyAppends) {
-    if ((openFlags & OpenFlags.ACCESS_MODE) == OpenFlags.READ_WRITE) {
+    if ((openFlags & OpenFlags.O_ACCMODE) == OpenFlags.O_RDWR) {
       descriptor.mayBeMapped();
     }
     return new OpenHandle(descriptor, number, openFlags, onlyAppends);
@@ -30,8 +31,7 @@ record OpenHandle(OpenDescriptor descriptor, long number, int openFlags, boolean
 
   /** Whether it was opened for reads that count as such. */
   boolean mayRead() {
-    return (openFlags & OpenFlags.ACCESS_MODE) != OpenFlags.WRITE_ONLY
-        && !OpenFlags.has(openFlags, OpenFlags.NO_ACCESS_TIME);
+    return !OpenFlags.isWriteOnly(openFlags) && !OpenFlags.has(openFlags, OpenFlags.O_NOATIME);
   }
 
   /** EPERM for any change but an append where only these are allowed. */
@@ -43,7 +43,7 @@ record OpenHandle(OpenDescriptor descriptor, long number, int openFlags, boolean
 
   /** Whether it was opened for writes. */
   boolean mayWrite() {
-    return (openFlags & OpenFlags.ACCESS_MODE) != OpenFlags.READ_ONLY;
+    return !OpenFlags.isReadOnly(openFlags);
   }
 
   @Override

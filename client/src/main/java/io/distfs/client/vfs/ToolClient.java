@@ -8,6 +8,7 @@ import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.NewMode;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.libc.OpenFlags;
 import io.distfs.shared.transport.PeerRpc;
 import java.nio.file.Path;
 import java.util.List;
@@ -56,7 +57,7 @@ public record ToolClient(Vfs vfs, MetadataClient metadata) implements AutoClosea
 
   /** Opens a regular file as root. */
   public Vfs.OpenFile open(InodeId file, boolean writes) {
-    return vfs.open(file, writes ? OpenFlags.WRITE_ONLY : OpenFlags.READ_ONLY, Credentials.ROOT);
+    return vfs.open(file, writes ? OpenFlags.O_WRONLY : OpenFlags.O_RDONLY, Credentials.ROOT);
   }
 
   /** Creates a regular file as root, and opens it for writing. EEXIST. */
@@ -65,7 +66,7 @@ public record ToolClient(Vfs vfs, MetadataClient metadata) implements AutoClosea
         directory,
         name,
         NewMode.of(permissions),
-        OpenFlags.WRITE_ONLY | OpenFlags.EXCLUSIVE,
+        OpenFlags.O_WRONLY | OpenFlags.O_EXCL,
         Credentials.ROOT);
   }
 

@@ -17,6 +17,7 @@ import io.distfs.shared.fs.NewMode;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.libc.OpenFlags;
 import io.distfs.shared.message.BlockPiece;
 import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Footprint;
@@ -168,7 +169,7 @@ class AcknowledgedDataTest {
             () -> vfs.unlink(InodeId.ROOT, OLD, WHO),
             () -> vfs.rename(InodeId.ROOT, FileName.of("copy"), InodeId.ROOT, NEW, 0, WHO),
             () -> vfs.link(old, InodeId.ROOT, NEW, WHO),
-            () -> vfs.open(old, OpenFlags.WRITE_ONLY | OpenFlags.TRUNCATE, WHO),
+            () -> vfs.open(old, OpenFlags.O_WRONLY | OpenFlags.O_TRUNC, WHO),
             () -> vfs.setAttributes(old, AttributeChange.ofMode(04755), WHO),
             () -> vfs.setAttributes(old, AttributeChange.ofSize(1), WHO),
             () -> vfs.setXattr(old, xattr, xattr, 0, WHO),
@@ -209,7 +210,7 @@ class AcknowledgedDataTest {
     vfs.makeSymlink(InodeId.ROOT, NEW, ByteString.of("copy"), WHO);
     vfs.makeNode(InodeId.ROOT, FileName.of("directory"), NewMode.of(0040755), 0, WHO);
     vfs.setAttributes(other, AttributeChange.ofMode(0), WHO);
-    client.write(vfs.open(other, OpenFlags.WRITE_ONLY, WHO), 0, new byte[1]);
+    client.write(vfs.open(other, OpenFlags.O_WRONLY, WHO), 0, new byte[1]);
     Vfs.OpenFile done = client.create("done");
     vfs.setAttributes(done.inode(), done, AttributeChange.ofSize(0), WHO);
     passSeveralDeadlines();
@@ -269,7 +270,7 @@ class AcknowledgedDataTest {
   @Timeout(60)
   void aWriteOrAReplacingRenameAfterAHeldRenameWaits() {
     InodeId copy = putHeld();
-    Vfs.OpenFile again = vfs.open(copy, OpenFlags.WRITE_ONLY, WHO);
+    Vfs.OpenFile again = vfs.open(copy, OpenFlags.O_WRONLY, WHO);
     publish(copy);
 
     Stream.<Runnable>of(
@@ -283,7 +284,7 @@ class AcknowledgedDataTest {
   @Test
   @Timeout(60)
   void aRenameWaitsForWhatWasWrittenAfterTheClose() {
-    client.write(vfs.open(putHeld(), OpenFlags.WRITE_ONLY, WHO), LARGE.length, LARGE);
+    client.write(vfs.open(putHeld(), OpenFlags.O_WRONLY, WHO), LARGE.length, LARGE);
 
     TestClient.assertErrno(
         Errno.ETIMEDOUT,

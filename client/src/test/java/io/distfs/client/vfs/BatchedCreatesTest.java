@@ -16,6 +16,7 @@ import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.InodeFlags;
 import io.distfs.shared.fs.NewMode;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.libc.OpenFlags;
 import io.distfs.shared.message.Command;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -156,7 +157,7 @@ final class BatchedCreatesTest {
   /** The calls that tar and the kernel make for one file, and a truncation. */
   private InodeId unpack(InodeId directory, String name) {
     Vfs.OpenFile file =
-        vfs.create(directory, FileName.of(name), NewMode.of(0666), OpenFlags.WRITE_ONLY, WHO);
+        vfs.create(directory, FileName.of(name), NewMode.of(0666), OpenFlags.O_WRONLY, WHO);
     InodeId inode = file.inode();
     TestClient.assertErrno(Errno.ENODATA, () -> vfs.getXattr(inode, CacheView.CAPABILITY));
     client.write(file, 0, DATA);

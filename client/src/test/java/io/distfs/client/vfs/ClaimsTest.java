@@ -13,6 +13,7 @@ import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.fs.NewMode;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.libc.OpenFlags;
 import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Mutation;
 import java.time.Duration;
@@ -146,14 +147,14 @@ class ClaimsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {OpenFlags.TRUNCATE, 0})
+  @ValueSource(ints = {OpenFlags.O_TRUNC, 0})
   void overwritesOfOldFilesShareTheirCommits(int flags) {
     List<InodeId> files = oldFiles();
     byte[] content = TestClient.random(1000, 200);
     int before = cluster.mutations.get();
 
     for (InodeId inode : files) {
-      Vfs.OpenFile file = vfs.open(inode, OpenFlags.WRITE_ONLY | flags, WHO);
+      Vfs.OpenFile file = vfs.open(inode, OpenFlags.O_WRONLY | flags, WHO);
       client.write(file, 0, content);
       vfs.flush(file);
       vfs.release(file);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.libc.OpenFlags;
 import io.distfs.shared.message.BlockRead;
 import io.distfs.shared.message.VectorRead;
 import java.nio.ByteBuffer;
@@ -66,7 +67,7 @@ class MediumReadsTest {
   void aFileThatChangesAfterItsPrefetchIsReadAnew() {
     IntStream.range(0, 4).forEach(i -> check(i, i));
     Vfs.OpenFile file =
-        mount.other.vfs.open(mount.other.lookup("f4").inode(), OpenFlags.WRITE_ONLY, ColdMount.WHO);
+        mount.other.vfs.open(mount.other.lookup("f4").inode(), OpenFlags.O_WRONLY, ColdMount.WHO);
     mount.other.write(file, 0, TestClient.random(FILES, BYTES));
     mount.other.vfs.release(file);
     check(4, FILES);

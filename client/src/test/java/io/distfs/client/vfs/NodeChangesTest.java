@@ -15,6 +15,7 @@ import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.fs.NewMode;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.libc.OpenFlags;
 import io.distfs.shared.message.Mutation;
 import java.util.HexFormat;
 import java.util.List;
@@ -199,7 +200,7 @@ class NodeChangesTest {
       other.write(theirs, 0, TestClient.random(1, 10));
       other.vfs.release(theirs);
     }
-    int flags = TestClient.CREATE | OpenFlags.TRUNCATE;
+    int flags = TestClient.CREATE | OpenFlags.O_TRUNC;
     FileName name = FileName.of("f");
     assertThatThrownBy(
             () -> client.vfs.create(InodeId.ROOT, name, NewMode.of(0644), flags, FOREIGNER))
@@ -220,7 +221,7 @@ class NodeChangesTest {
     }
     assertRefused(Errno.ESTALE, () -> client.create("d"));
     assertThat(client.lookup("d").type()).isEqualTo(FileType.DIRECTORY);
-    int exclusive = TestClient.CREATE | OpenFlags.EXCLUSIVE;
+    int exclusive = TestClient.CREATE | OpenFlags.O_EXCL;
     assertRefused(
         Errno.EEXIST,
         () -> client.vfs.create(InodeId.ROOT, name, NewMode.of(0644), exclusive, Credentials.ROOT));

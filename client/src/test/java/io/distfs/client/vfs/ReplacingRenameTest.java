@@ -9,6 +9,7 @@ import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.libc.OpenFlags;
 import io.distfs.shared.message.Command;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -76,7 +77,7 @@ class ReplacingRenameTest {
       if (!byOpening) {
         client.vfs.setAttributes(inode, null, AttributeChange.ofSize(0), Credentials.ROOT);
       }
-      int flags = 1 | (byOpening ? OpenFlags.TRUNCATE : 0);
+      int flags = 1 | (byOpening ? OpenFlags.O_TRUNC : 0);
       Vfs.OpenFile again = client.vfs.open(inode, flags, Credentials.ROOT);
       client.write(again, 0, TestClient.random(2, 1000));
       client.vfs.release(again);

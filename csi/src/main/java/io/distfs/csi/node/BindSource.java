@@ -1,8 +1,14 @@
 package io.distfs.csi.node;
 
+import static io.distfs.shared.libc.OpenFlags.AT_EMPTY_PATH;
+import static io.distfs.shared.libc.OpenFlags.AT_FDCWD;
+import static io.distfs.shared.libc.OpenFlags.O_CLOEXEC;
+import static io.distfs.shared.libc.OpenFlags.O_PATH;
+
 import io.distfs.csi.rpc.Calls;
-import io.distfs.mount.point.SystemCalls;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.libc.FileDescriptors;
+import io.distfs.shared.libc.LibC;
 import io.grpc.Status;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -21,10 +27,6 @@ record BindSource(int descriptor) implements AutoCloseable {
   private static final int MOVE_MOUNT = 429;
   private static final int OPENAT2 = 437;
   private static final int MOUNT_SETATTR = 442;
-  private static final int O_PATH = 010000000;
-  private static final int O_CLOEXEC = 02000000;
-  private static final int AT_FDCWD = -100;
-  private static final int AT_EMPTY_PATH = 0x1000;
   private static final int OPEN_TREE_CLONE = 1;
   private static final int MOVE_MOUNT_F_EMPTY_PATH = 4;
   private static final int RESOLVE_NO_XDEV = 1;
@@ -33,7 +35,7 @@ record BindSource(int descriptor) implements AutoCloseable {
 
   /** NOT_FOUND; INVALID_ARGUMENT for a path that might lead out of the mount, or to a file. */
   static BindSource open(Path mount, String relative) {
-    int top = SystemCalls.call("open", mount, O_PATH | O_CLOEXEC);
+    int top = LibC.OPEN.call(mount, O_PATH | O_CLOEXEC);
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment how =
           arena.allocateFrom(
@@ -41,7 +43,7 @@ record BindSource(int descriptor) implements AutoCloseable {
               O_PATH | O_CLOEXEC,
               0,
               RESOLVE_BENEATH | RESOLVE_NO_SYMLINKS | RESOLVE_NO_XDEV);
-      // The slash demands a directory; O_DIRECTORY differs between architectures.
+      // The slash demands a directory.
       return new BindSource(call(OPENAT2, top, relative + "/", how, how.byteSize()));
     } catch (FsException e) {
       throw switch (e.errno()) {
@@ -56,7 +58,7 @@ record BindSource(int descriptor) implements AutoCloseable {
         default -> e;
       };
     } finally {
-      SystemCalls.close(top);
+      FileDescriptors.close(top);
     }
   }
 
@@ -74,13 +76,13 @@ record BindSource(int descriptor) implements AutoCloseable {
       int _ = call(MOUNT_SETATTR, tree, "", AT_EMPTY_PATH, change, change.byteSize());
       int _ = call(MOVE_MOUNT, tree, "", AT_FDCWD, target, MOVE_MOUNT_F_EMPTY_PATH);
     } finally {
-      SystemCalls.close(tree);
+      FileDescriptors.close(tree);
     }
   }
 
   private static int call(Object... numberAndArguments) {
     try {
-      return SystemCalls.call("syscall", numberAndArguments);
+      return LibC.SYSCALL.call(numberAndArguments);
     } catch (FsException e) {
       String remedy =
           switch (e.errno()) {
@@ -94,6 +96,6 @@ record BindSource(int descriptor) implements AutoCloseable {
 
   @Override
   public void close() {
-    SystemCalls.close(descriptor);
+    FileDescriptors.close(descriptor);
   }
 }

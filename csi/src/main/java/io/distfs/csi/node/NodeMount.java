@@ -6,11 +6,11 @@ import io.distfs.csi.rpc.Calls;
 import io.distfs.csi.rpc.Capabilities;
 import io.distfs.csi.rpc.InFlight;
 import io.distfs.mount.point.DeadMount;
-import io.distfs.mount.point.SystemCalls;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.error.Reasons;
 import io.distfs.shared.file.DurableFile;
+import io.distfs.shared.libc.LibC;
 import io.distfs.shared.mount.MountTable;
 import io.grpc.Status;
 import java.io.IOException;
@@ -207,7 +207,7 @@ public final class NodeMount {
 
   /** Lazily, since a call of this plugin may still be blocked in it. */
   private static void unmount(Path target) {
-    int _ = SystemCalls.call("umount2", target, MNT_DETACH | UMOUNT_NOFOLLOW);
+    LibC.UMOUNT2.call(target, MNT_DETACH | UMOUNT_NOFOLLOW);
   }
 
   private static Optional<MountTable.Mounted> mounted(Path path) {

@@ -1,7 +1,7 @@
 package io.distfs.csi.node;
 
 import io.distfs.csi.proto.VolumeUsage;
-import io.distfs.mount.point.SystemCalls;
+import io.distfs.shared.libc.LibC;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -26,7 +26,7 @@ final class VolumeStatistics {
   static List<VolumeUsage> of(Path path) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment result = arena.allocate(ValueLayout.JAVA_LONG, WORDS);
-      int _ = SystemCalls.call("statfs", path, result);
+      LibC.STATFS.call(path, result);
       long[] words = result.toArray(ValueLayout.JAVA_LONG);
       return List.of(
           usage(

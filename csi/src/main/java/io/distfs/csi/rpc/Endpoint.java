@@ -1,5 +1,7 @@
 package io.distfs.csi.rpc;
 
+import static io.distfs.shared.libc.DescriptorSocket.PATH_BYTES_MAX;
+
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.FileType;
@@ -27,9 +29,6 @@ import org.slf4j.LoggerFactory;
 public record Endpoint(Path socket) {
   private static final Logger LOG = LoggerFactory.getLogger(Endpoint.class);
   private static final String SCHEME = "unix://";
-
-  /** sun_path of unix(7), less the terminator. */
-  private static final int PATH_BYTES_MAX = 107;
 
   private static final int REQUEST_BYTES_MAX = 256 << 10;
 

@@ -1,17 +1,13 @@
 package io.distfs.mount.adapter;
 
-import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
 import io.distfs.shared.libc.LibC;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.foreign.Arena;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.MemorySegment;
-import java.lang.invoke.MethodHandle;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
@@ -40,31 +36,17 @@ public final class RequestPriority {
 
   private static final Path THREADS = Path.of("/proc/self/task");
   private static final String COMPILER_NAME = "C2 Compiler";
-  private static final FunctionDescriptor OF_INT = FunctionDescriptor.of(JAVA_INT, JAVA_INT);
-  private static final MethodHandle GET_NICE =
-      LibC.function("getpriority", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT));
-  private static final MethodHandle SET_NICE =
-      LibC.function("setpriority", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT));
-  private static final MethodHandle GETSID = LibC.function("getsid", OF_INT);
-  private static final MethodHandle GET_POLICY = LibC.function("sched_getscheduler", OF_INT);
-  private static final MethodHandle SET_POLICY =
-      LibC.function(
-          "sched_setscheduler", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, ADDRESS));
 
   private RequestPriority() {}
 
   /** For the calling thread, counted from the niceness that the mount was started with. */
   public static void takeForThread() {
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment state = LibC.state(arena);
-      int usual = (int) GET_NICE.invokeExact(state, PRIO_PROCESS, PID);
-      int policy = (int) GET_POLICY.invokeExact(state, CALLER) | RESET_ON_FORK;
-      if ((int) SET_POLICY.invokeExact(state, CALLER, policy, arena.allocate(JAVA_INT)) < 0
-          || (int) SET_NICE.invokeExact(state, PRIO_PROCESS, CALLER, usual + NICE) < 0) {
-        LOG.debug("requests have the usual priority: {}", Errno.of(LibC.errno(state)));
-      }
-    } catch (Throwable e) {
-      throw LibC.unexpected(e);
+      int policy = LibC.SCHED_GETSCHEDULER.call(CALLER) | RESET_ON_FORK;
+      LibC.SCHED_SETSCHEDULER.call(CALLER, policy, arena.allocate(JAVA_INT));
+      addNiceness(CALLER, NICE);
+    } catch (FsException e) {
+      LOG.debug("requests have the usual priority: {}", e.getMessage());
     }
   }
 
@@ -73,7 +55,7 @@ public final class RequestPriority {
    * their threads. Not in a session of somebody else's, such as the shell that has started it.
    */
   public static void takeForSession() {
-    if (session() != PID) {
+    if (LibC.GETSID.call(CALLER) != PID) {
       return;
     }
     try {
@@ -107,20 +89,13 @@ public final class RequestPriority {
   private static void lower(Path thread) {
     int id = Integer.parseInt(thread.getFileName().toString());
     try {
-      int usual = (int) GET_NICE.invokeExact(LibC.state(), PRIO_PROCESS, PID);
-      if ((int) SET_NICE.invokeExact(LibC.state(), PRIO_PROCESS, id, usual - NICE) < 0) {
-        LOG.debug("thread {} has the usual priority: {}", id, Errno.of(LibC.errno(LibC.state())));
-      }
-    } catch (Throwable e) {
-      throw LibC.unexpected(e);
+      addNiceness(id, -NICE);
+    } catch (FsException e) {
+      LOG.debug("thread {} has the usual priority: {}", id, e.getMessage());
     }
   }
 
-  private static int session() {
-    try {
-      return (int) GETSID.invokeExact(LibC.state(), CALLER);
-    } catch (Throwable e) {
-      throw LibC.unexpected(e);
-    }
+  private static void addNiceness(int thread, int change) {
+    LibC.SETPRIORITY.call(PRIO_PROCESS, thread, LibC.GETPRIORITY.call(PRIO_PROCESS, PID) + change);
   }
 }

@@ -16,7 +16,6 @@ import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.key.UserMapping;
-import io.distfs.shared.libc.LibC;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -69,7 +68,6 @@ final class Exchange implements AutoCloseable {
 
   private final Device device;
   private final NodeIds nodes;
-  private final MemorySegment state;
   private final Fields request;
   private final Fields answer;
   private final Fields body;
@@ -110,7 +108,6 @@ final class Exchange implements AutoCloseable {
   private Exchange(Device device, NodeIds nodes, Arena arena, Buffers buffers) {
     this.nodes = nodes;
     this.device = device;
-    this.state = LibC.state(arena);
     this.request = new Fields(buffers.head);
     MemorySegment pages = buffers.response;
     this.answer = new Fields(pages.asSlice(PAGE_BYTES - HEADER_BYTES));
@@ -173,8 +170,7 @@ final class Exchange implements AutoCloseable {
   /** Waits for a request; a negative errno if none came. */
   int receive() {
     answered = false;
-    int count =
-        slot == null ? device.read(state, request.memory()) : device.readInTwo(state, vector);
+    int count = slot == null ? device.read(request.memory()) : device.readInTwo(vector);
     if (slot != null) {
       request.memory().copyFrom(slot);
     }
@@ -372,7 +368,7 @@ final class Exchange implements AutoCloseable {
     answer.putInt(0, (int) length);
     answer.putInt(OUT_ERROR, error);
     answer.putLong(OUT_UNIQUE, unique());
-    int refused = device.write(state, answer.memory(), length);
+    int refused = device.write(answer.memory(), length);
     answered = true;
     device.unanswered().responded(unique());
     if (refused != 0) {

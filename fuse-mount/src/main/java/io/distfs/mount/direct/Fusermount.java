@@ -2,9 +2,9 @@ package io.distfs.mount.direct;
 
 import io.distfs.mount.adapter.FuseSettings;
 import io.distfs.mount.point.ChildProcess;
-import io.distfs.mount.point.DescriptorSocket;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.libc.DescriptorSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

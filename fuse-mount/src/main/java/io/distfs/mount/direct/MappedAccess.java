@@ -22,6 +22,8 @@ import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.fs.XattrNamespace;
 import io.distfs.shared.key.UserMapping;
+import io.distfs.shared.libc.OpenFlags;
+import io.distfs.shared.message.Mutation;
 import io.distfs.shared.wire.ServiceAttribute;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,13 +46,6 @@ final class MappedAccess {
   private static final int SET_UID = 04000;
   private static final int SET_GID_PROGRAM = 02010;
 
-  /** __FMODE_EXEC: the open of execve(2). */
-  private static final int FOR_EXECUTION = 040;
-
-  private static final int ACCESS_MODE = 3;
-  private static final int WRITE_ONLY = 1;
-  private static final int TRUNCATE = 01000;
-  private static final int RENAME_EXCHANGE = 2;
   private static final int SETS_OWNER = 1 << 1;
   private static final int SETS_GROUP = 1 << 2;
   private static final int SETS_SIZE = 1 << 3;
@@ -122,9 +117,10 @@ final class MappedAccess {
 
   private void open(Exchange exchange) {
     int flags = exchange.intAt(OPEN_FLAGS);
-    int reads = (flags & ACCESS_MODE) == WRITE_ONLY ? 0 : READ;
-    int writes = (flags & (ACCESS_MODE | TRUNCATE)) == 0 ? 0 : WRITE;
-    require(exchange, node(exchange), (flags & FOR_EXECUTION) != 0 ? EXECUTE : reads | writes);
+    int reads = OpenFlags.isWriteOnly(flags) ? 0 : READ;
+    int writes = OpenFlags.modifies(flags) ? WRITE : 0;
+    require(
+        exchange, node(exchange), (flags & OpenFlags.FMODE_EXEC) != 0 ? EXECUTE : reads | writes);
   }
 
   /** The old name, a NUL, the new name. */
@@ -136,7 +132,7 @@ final class MappedAccess {
     Attributes replaced = requireRemovable(exchange, to, exchange.nameAt(names + name.length + 1));
     if (!from.inode().equals(to.inode())) {
       requireMovable(exchange, moved);
-      requireMovable(exchange, (flags & RENAME_EXCHANGE) == 0 ? null : replaced);
+      requireMovable(exchange, (flags & Mutation.Rename.EXCHANGE) == 0 ? null : replaced);
     }
   }
 

@@ -7,11 +7,6 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.libc.LibC;
 import io.distfs.shared.libc.RawFile;
-import java.lang.foreign.Arena;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
-import java.lang.invoke.MethodHandle;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,17 +26,6 @@ final class MountCall implements Mounter {
           "noatime", 1024L,
           "nodiratime", 2048L,
           "strictatime", 1L << 24);
-
-  private static final MethodHandle MOUNT =
-      LibC.function(
-          "mount",
-          FunctionDescriptor.of(
-              ValueLayout.JAVA_INT,
-              ValueLayout.ADDRESS,
-              ValueLayout.ADDRESS,
-              ValueLayout.ADDRESS,
-              ValueLayout.JAVA_LONG,
-              ValueLayout.ADDRESS));
 
   @Override
   public Device mount(FuseSettings settings) {
@@ -68,33 +52,26 @@ final class MountCall implements Mounter {
   }
 
   private static void call(FuseSettings settings, String type, String data) {
-    try (Arena arena = Arena.ofConfined()) {
-      MemorySegment state = LibC.state(arena);
-      int result =
-          (int)
-              MOUNT.invokeExact(
-                  state,
-                  LibC.path(arena, settings.source()),
-                  LibC.path(arena, settings.mountPoint()),
-                  LibC.path(arena, type + "." + FuseSettings.SUBTYPE),
-                  flags(settings.options()),
-                  LibC.path(arena, data));
-      if (result != 0) {
-        Errno errno = Errno.of(LibC.errno(state));
-        throw new FsException(
-            errno,
-            "mount of "
-                + settings.source()
-                + " on "
-                + settings.mountPoint()
-                + " with options "
-                + String.join(",", settings.options())
-                + ": "
-                + errno.words()
-                + MissingRight.forMounting(errno));
-      }
-    } catch (Throwable e) {
-      throw Device.thrown(e);
+    long result =
+        LibC.MOUNT.tryCall(
+            settings.source(),
+            settings.mountPoint(),
+            type + "." + FuseSettings.SUBTYPE,
+            flags(settings.options()),
+            data);
+    if (result < 0) {
+      Errno errno = LibC.errno(result);
+      throw new FsException(
+          errno,
+          "mount of "
+              + settings.source()
+              + " on "
+              + settings.mountPoint()
+              + " with options "
+              + String.join(",", settings.options())
+              + ": "
+              + errno.words()
+              + MissingRight.forMounting(errno));
     }
   }
 

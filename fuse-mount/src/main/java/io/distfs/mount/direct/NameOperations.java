@@ -19,6 +19,7 @@ import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.fs.NewMode;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.Mutation;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -27,7 +28,6 @@ import java.util.stream.Stream;
 /** mknod, mkdir, symlink, unlink, rmdir, rename and link. Thread-safe. */
 final class NameOperations {
   private static final NewMode SYMLINK = new NewMode(FileType.SYMLINK.modeBits() | 0777, 0);
-  private static final int RENAME_EXCHANGE = 2;
   private static final long UNSIGNED = 0xFFFF_FFFFL;
   private static final long MKNOD_MODE = at(MKNOD_IN, "mode");
   private static final long MKNOD_UMASK = at(MKNOD_IN, "umask");
@@ -139,7 +139,8 @@ final class NameOperations {
     InodeId from = exchange.node();
     InodeId to = exchange.nodes().inode(newParent);
     Attributes moved = vfs.lastKnown(from, oldName);
-    Attributes exchanged = (flags & RENAME_EXCHANGE) == 0 ? null : vfs.lastKnown(to, newName);
+    Attributes exchanged =
+        (flags & Mutation.Rename.EXCHANGE) == 0 ? null : vfs.lastKnown(to, newName);
     removing(
         exchange,
         () ->

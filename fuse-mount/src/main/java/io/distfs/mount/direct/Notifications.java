@@ -17,7 +17,6 @@ import io.distfs.mount.pagecache.SizeNotification;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
-import io.distfs.shared.libc.LibC;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.time.Duration;
@@ -112,7 +111,7 @@ final class Notifications implements KernelCache, AutoCloseable {
         message.set(JAVA_LONG, at, node);
         at += Long.BYTES;
       }
-      return device.write(LibC.state(arena), message, bytes) == 0;
+      return device.write(message, bytes) == 0;
     }
   }
 
@@ -154,7 +153,7 @@ final class Notifications implements KernelCache, AutoCloseable {
       message.set(JAVA_INT, OUT_HEADER.byteSize() + NAME_BYTES, name.length);
       message.set(JAVA_INT, OUT_HEADER.byteSize() + FLAGS, EXPIRE_ONLY);
       MemorySegment.copy(name, 0, message, JAVA_BYTE, first, name.length);
-      int refused = device.write(LibC.state(arena), message, bytes);
+      int refused = device.write(message, bytes);
       if (isUnexpected(refused)) {
         LOG.warn(
             "a dentry in inode {} was not expired: {}",
@@ -197,7 +196,7 @@ final class Notifications implements KernelCache, AutoCloseable {
       message.set(JAVA_LONG, OUT_HEADER.byteSize() + INODE, node);
       message.set(JAVA_LONG, OUT_HEADER.byteSize() + OFFSET, offset);
       message.set(JAVA_LONG, OUT_HEADER.byteSize() + RANGE, length);
-      int refused = device.write(LibC.state(arena), message, bytes);
+      int refused = device.write(message, bytes);
       if (isUnexpected(refused)) {
         LOG.warn(
             "inode {} was not invalidated: {}", nodes.ids().inode(node), Errno.of(refused).words());

@@ -1,19 +1,14 @@
 package io.distfs.mount.direct;
 
-import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-import io.distfs.shared.error.Errno;
 import io.distfs.shared.libc.LibC;
 import io.distfs.shared.mount.LocalMount;
 import java.io.IOException;
 import java.lang.foreign.Arena;
-import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
-import java.lang.invoke.MethodHandle;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -35,6 +30,10 @@ final class OverflowMemory {
   private static final int HEAD_BYTES = 4096;
   private static final int RESIDENT_BYTES_MAX = 64 << 20;
   private static final int SPILLED_BYTES_MAX = Integer.MAX_VALUE;
+
+  private static final int PROT_READ_WRITE = 3;
+  private static final int MAP_PRIVATE_ANONYMOUS = 0x22;
+  private static final int MADV_NOHUGEPAGE = 15;
 
   private final Semaphore residentBytes;
   private final Semaphore spilledBytes;
@@ -113,56 +112,13 @@ final class OverflowMemory {
   /** Zeroed memory of which only the touched pages are resident. An arena would touch them all. */
   @SuppressWarnings("restricted") // the mapping has this size
   static MemorySegment sparse(long bytes, Arena arena) throws IOException {
-    MemorySegment state = LibC.state(arena);
-    long address = Pages.map(state, bytes);
-    if (address == Pages.MAP_FAILED) {
-      throw new IOException("mmap: " + Errno.of(LibC.errno(state)).words());
+    long address = LibC.MMAP.tryCall(0, bytes, PROT_READ_WRITE, MAP_PRIVATE_ANONYMOUS, -1, 0);
+    if (address < 0) {
+      throw new IOException("mmap: " + LibC.errno(address).words());
     }
+    // Adjacent mappings merge, and might get huge pages. A kernel without those refuses.
+    long _ = LibC.MADVISE.tryCall(address, bytes, MADV_NOHUGEPAGE);
     return MemorySegment.ofAddress(address)
-        .reinterpret(bytes, arena, _ -> Pages.unmap(address, bytes));
-  }
-
-  /** Linked on first use: most mounts never overflow. */
-  private static final class Pages {
-    static final long MAP_FAILED = -1;
-
-    private static final int PROT_READ_WRITE = 3;
-    private static final int MAP_PRIVATE_ANONYMOUS = 0x22;
-    private static final int MADV_NOHUGEPAGE = 15;
-
-    private static final MethodHandle MMAP =
-        LibC.function(
-            "mmap",
-            FunctionDescriptor.of(
-                JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_INT, JAVA_INT, JAVA_INT, JAVA_LONG));
-    private static final MethodHandle MADVISE =
-        LibC.function("madvise", FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT));
-    private static final MethodHandle MUNMAP =
-        LibC.function("munmap", FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_LONG));
-
-    private Pages() {}
-
-    static long map(MemorySegment state, long bytes) {
-      try {
-        long address =
-            (long)
-                MMAP.invokeExact(state, 0L, bytes, PROT_READ_WRITE, MAP_PRIVATE_ANONYMOUS, -1, 0L);
-        if (address != MAP_FAILED) {
-          // Adjacent mappings merge, and might get huge pages. A kernel without those refuses.
-          int _ = (int) MADVISE.invokeExact(state, address, bytes, MADV_NOHUGEPAGE);
-        }
-        return address;
-      } catch (Throwable e) {
-        throw LibC.unexpected(e);
-      }
-    }
-
-    static void unmap(long address, long bytes) {
-      try (Arena arena = Arena.ofConfined()) {
-        int _ = (int) MUNMAP.invokeExact(LibC.state(arena), address, bytes);
-      } catch (Throwable e) {
-        throw LibC.unexpected(e);
-      }
-    }
+        .reinterpret(bytes, arena, _ -> LibC.MUNMAP.tryCall(address, bytes));
   }
 }

@@ -1,12 +1,7 @@
 package io.distfs.mount.direct;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.distfs.mount.point.SystemCalls;
 import io.distfs.shared.libc.LibC;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
-import java.lang.foreign.ValueLayout;
-import java.lang.invoke.MethodHandle;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -16,9 +11,6 @@ import java.util.concurrent.locks.ReentrantLock;
 final class RequestGate {
   /** A real-time signal that neither the JVM nor its libraries use. */
   private static final int SIGNAL = 40;
-
-  private static final MethodHandle PTHREAD_SELF =
-      LibC.function("pthread_self", FunctionDescriptor.of(ValueLayout.JAVA_LONG));
 
   /** Also keeps a thread from ending while it is signalled. */
   private final ReentrantLock lock = new ReentrantLock();
@@ -36,7 +28,7 @@ final class RequestGate {
 
   /** One worker's way through the gate. */
   final class Pass implements AutoCloseable {
-    private final long thread = currentThread();
+    private final long thread = LibC.PTHREAD_SELF.tryCall();
     private volatile Activity activity = Activity.IDLE;
 
     /** Announces the read before it looks at the gate, so that one side notices the other. */
@@ -101,7 +93,7 @@ final class RequestGate {
     try {
       passes.stream()
           .filter(pass -> pass.activity == Activity.READING)
-          .forEach(pass -> SystemCalls.call("pthread_kill", pass.thread, SIGNAL));
+          .forEach(pass -> LibC.PTHREAD_KILL.tryCall(pass.thread, SIGNAL));
       return passes.stream().allMatch(pass -> pass.activity == Activity.IDLE);
     } finally {
       lock.unlock();
@@ -112,23 +104,7 @@ final class RequestGate {
    * The JVM's handlers restart system calls. Any harmless C function will do as one that does not.
    */
   private static void installHandler() {
-    MethodHandle signal =
-        LibC.function(
-            "signal", FunctionDescriptor.ofVoid(ValueLayout.JAVA_INT, ValueLayout.ADDRESS));
-    try {
-      signal.invokeExact(
-          LibC.state(), SIGNAL, Linker.nativeLinker().defaultLookup().findOrThrow("getpid"));
-    } catch (Throwable e) {
-      throw LibC.unexpected(e);
-    }
-    int _ = SystemCalls.call("siginterrupt", SIGNAL, 1);
-  }
-
-  private static long currentThread() {
-    try {
-      return (long) PTHREAD_SELF.invokeExact(LibC.state());
-    } catch (Throwable e) {
-      throw LibC.unexpected(e);
-    }
+    long _ = LibC.SIGNAL.tryCall(SIGNAL, LibC.GETPID.address());
+    LibC.SIGINTERRUPT.call(SIGNAL, 1);
   }
 }

@@ -6,10 +6,9 @@ import io.distfs.client.journal.InheritedState;
 import io.distfs.client.journal.StateJournal;
 import io.distfs.client.journal.StateRecord;
 import io.distfs.mount.adapter.FailedLookups;
-import io.distfs.mount.adapter.OpenFlags;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
-import io.distfs.shared.libc.LibC;
+import io.distfs.shared.libc.OpenFlags;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -82,7 +81,7 @@ final class ResentRequests {
           ValueLayout.JAVA_INT, at(KernelStructs.OUT_HEADER, "len"), (int) message.byteSize());
       message.set(
           ValueLayout.JAVA_INT, at(KernelStructs.OUT_HEADER, "error"), Opcodes.NOTIFY_RESEND);
-      int refused = device.write(LibC.state(arena), message, message.byteSize());
+      int refused = device.write(message, message.byteSize());
       if (refused != 0) {
         throw new FsException(
             Errno.EIO, "the kernel does not resend its requests: " + Errno.of(refused).words());

@@ -7,7 +7,6 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import io.distfs.client.trace.CallTrace;
 import io.distfs.shared.error.Errno;
-import io.distfs.shared.libc.LibC;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import org.slf4j.Logger;
@@ -40,7 +39,7 @@ final class ShortReplies {
       message.set(JAVA_INT, LENGTH, (int) message.byteSize());
       message.set(JAVA_INT, ERROR, -errno.number());
       message.set(JAVA_LONG, UNIQUE, unique);
-      int refused = device.write(LibC.state(arena), message, message.byteSize());
+      int refused = device.write(message, message.byteSize());
       device.unanswered().responded(unique);
       if (refused != 0) {
         LOG.debug("request {} was answered already: {}", unique, Errno.of(refused));

@@ -9,6 +9,7 @@ import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.libc.OpenFlags;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,19 +19,15 @@ import org.jspecify.annotations.Nullable;
  * @param isEnabled whether the mount checks permissions at all
  */
 record AclChecks(Vfs vfs, Callers callers, boolean isEnabled) {
-  private static final int ACCESS_MODE = 3;
-  private static final int READ_ONLY = 0;
-  private static final int WRITE_ONLY = 1;
-  private static final int TRUNCATE = 01000;
-
-  /** The kernel's __FMODE_EXEC: the open of execve(2). */
-  private static final int EXECUTE = 040;
 
   void requireOpen(long request, long inode, int flags) {
-    if ((flags & ACCESS_MODE) != WRITE_ONLY) {
-      require(request, inode, (flags & EXECUTE) != 0 ? Permission.SEARCH : Permission.READ);
+    if (!OpenFlags.isWriteOnly(flags)) {
+      require(
+          request,
+          inode,
+          (flags & OpenFlags.FMODE_EXEC) != 0 ? Permission.SEARCH : Permission.READ);
     }
-    if ((flags & (ACCESS_MODE | TRUNCATE)) != READ_ONLY) {
+    if (OpenFlags.modifies(flags)) {
       require(request, inode, Permission.WRITE);
     }
   }

@@ -1,8 +1,8 @@
 package io.distfs.mount.pagecache;
 
 import io.distfs.client.call.Waiting;
-import io.distfs.mount.adapter.OpenFlags;
 import io.distfs.mount.pagecache.ShortReads.Origin;
+import io.distfs.shared.libc.OpenFlags;
 import io.distfs.shared.runtime.Scheduler;
 import java.time.Duration;
 import java.util.Set;

@@ -1,15 +1,15 @@
 package io.distfs.mount.pagecache;
 
-import static io.distfs.mount.adapter.OpenFlags.O_APPEND;
-import static io.distfs.mount.adapter.OpenFlags.O_DIRECT;
-import static io.distfs.mount.adapter.OpenFlags.O_DSYNC;
-import static io.distfs.mount.adapter.OpenFlags.O_SYNC_ONLY;
+import static io.distfs.shared.libc.OpenFlags.O_APPEND;
+import static io.distfs.shared.libc.OpenFlags.O_DIRECT;
+import static io.distfs.shared.libc.OpenFlags.O_DSYNC;
+import static io.distfs.shared.libc.OpenFlags.O_SYNC_ONLY;
 
 import io.distfs.client.content.Ranges.Range;
 import io.distfs.client.vfs.Vfs;
-import io.distfs.mount.adapter.OpenFlags;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.libc.OpenFlags;
 import java.nio.ByteBuffer;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;

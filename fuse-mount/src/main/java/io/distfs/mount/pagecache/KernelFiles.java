@@ -1,16 +1,15 @@
 package io.distfs.mount.pagecache;
 
-import static io.distfs.mount.adapter.OpenFlags.O_APPEND;
-import static io.distfs.mount.adapter.OpenFlags.O_CREAT;
-import static io.distfs.mount.adapter.OpenFlags.O_DIRECT;
-import static io.distfs.mount.adapter.OpenFlags.O_TRUNC;
+import static io.distfs.shared.libc.OpenFlags.O_APPEND;
+import static io.distfs.shared.libc.OpenFlags.O_CREAT;
+import static io.distfs.shared.libc.OpenFlags.O_DIRECT;
+import static io.distfs.shared.libc.OpenFlags.O_TRUNC;
 
 import io.distfs.client.vfs.InvalidationListener;
 import io.distfs.client.vfs.Vfs;
 import io.distfs.client.vfs.Vfs.OpenFile;
 import io.distfs.mount.adapter.DirectoryNodes;
 import io.distfs.mount.adapter.FuseSettings;
-import io.distfs.mount.adapter.OpenFlags;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.fs.Attributes;
@@ -18,6 +17,7 @@ import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.NewMode;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.libc.OpenFlags;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.function.BooleanSupplier;

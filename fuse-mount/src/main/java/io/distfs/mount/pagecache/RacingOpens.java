@@ -2,7 +2,6 @@ package io.distfs.mount.pagecache;
 
 import io.distfs.client.vfs.Vfs;
 import io.distfs.mount.adapter.FuseSettings;
-import io.distfs.mount.adapter.OpenFlags;
 import io.distfs.mount.pagecache.KernelFiles.Create;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -10,6 +9,7 @@ import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.libc.OpenFlags;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;

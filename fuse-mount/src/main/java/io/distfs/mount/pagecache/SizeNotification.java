@@ -6,10 +6,7 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.libc.LibC;
 import java.lang.foreign.Arena;
-import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
-import java.lang.invoke.MethodHandle;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,10 +34,6 @@ public final class SizeNotification {
   private static final long SIZE = 32;
   private static final int HEADER_BYTES = 40;
 
-  private static final MethodHandle WRITEV =
-      LibC.function(
-          "writev", FunctionDescriptor.of(JAVA_LONG, JAVA_INT, ValueLayout.ADDRESS, JAVA_INT));
-
   private SizeNotification() {}
 
   /** As {@link KernelCache#raiseSize}, for one node and a size of at least 1. */
@@ -53,15 +46,12 @@ public final class SizeNotification {
       header.set(JAVA_LONG, OFFSET, size - 1);
       header.set(JAVA_INT, SIZE, 1);
       MemorySegment vector = arena.allocateFrom(JAVA_LONG, header.address(), HEADER_BYTES, 0, 1);
-      MemorySegment state = LibC.state(arena);
-      long count = (long) WRITEV.invokeExact(state, device, vector, 2);
-      Errno result = count < 0 ? Errno.of(LibC.errno(state)) : Errno.OK;
+      long count = LibC.WRITEV.tryCall(device, vector, 2);
+      Errno result = count < 0 ? LibC.errno(count) : Errno.OK;
       if (result != Errno.EFAULT) {
         LOG.debug("the size of node {} was not raised: {}", node, result);
       }
       return result == Errno.EFAULT;
-    } catch (Throwable e) {
-      throw LibC.unexpected(e);
     }
   }
 }

@@ -5,12 +5,11 @@ import io.distfs.client.clock.ClientClock;
 import io.distfs.client.clock.Deadline;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.libc.FileDescriptors;
 import io.distfs.shared.libc.LibC;
 import java.lang.foreign.Arena;
-import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.lang.invoke.MethodHandle;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,25 +27,6 @@ import java.util.stream.Stream;
  * one thread.
  */
 public final class ChildProcess {
-  private static final MethodHandle SPAWN =
-      LibC.function(
-          "posix_spawnp",
-          FunctionDescriptor.of(
-              ValueLayout.JAVA_INT,
-              ValueLayout.ADDRESS,
-              ValueLayout.ADDRESS,
-              ValueLayout.ADDRESS,
-              ValueLayout.ADDRESS,
-              ValueLayout.ADDRESS,
-              ValueLayout.ADDRESS));
-  private static final MethodHandle WAITPID =
-      LibC.function(
-          "waitpid",
-          FunctionDescriptor.of(
-              ValueLayout.JAVA_INT,
-              ValueLayout.JAVA_INT,
-              ValueLayout.ADDRESS,
-              ValueLayout.JAVA_INT));
 
   /** The number of the first descriptor that a child is given. */
   public static final int FIRST_DESCRIPTOR = 3;
@@ -89,22 +69,18 @@ public final class ChildProcess {
     List<Integer> copies = new ArrayList<>();
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment actions = arena.allocate(ACTIONS_BYTES, Long.BYTES);
-      int _ = SystemCalls.call("posix_spawn_file_actions_init", actions);
+      LibC.POSIX_SPAWN_FILE_ACTIONS_INIT.call(actions);
       try {
         for (int descriptor : descriptors) {
-          copies.add(
-              SystemCalls.duplicate(descriptor)); // it may have the number that another is to get
-          int _ =
-              SystemCalls.call(
-                  "posix_spawn_file_actions_adddup2",
-                  actions,
-                  copies.getLast(),
-                  FIRST_DESCRIPTOR + copies.size() - 1);
+          // It may have the number that another is to get.
+          copies.add(FileDescriptors.duplicate(descriptor));
+          LibC.POSIX_SPAWN_FILE_ACTIONS_ADDDUP2.call(
+              actions, copies.getLast(), FIRST_DESCRIPTOR + copies.size() - 1);
         }
         return spawn(command, actions, variables);
       } finally {
-        int _ = SystemCalls.call("posix_spawn_file_actions_destroy", actions);
-        copies.forEach(SystemCalls::close);
+        LibC.POSIX_SPAWN_FILE_ACTIONS_DESTROY.call(actions);
+        copies.forEach(FileDescriptors::close);
       }
     }
   }
@@ -143,23 +119,19 @@ public final class ChildProcess {
     inherited.forEach((name, value) -> environment.add(name + "=" + value));
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment pid = arena.allocate(ValueLayout.JAVA_INT);
-      int failure =
-          (int)
-              SPAWN.invokeExact(
-                  LibC.state(arena),
-                  pid,
-                  LibC.path(arena, command.getFirst()),
-                  actions,
-                  MemorySegment.NULL,
-                  strings(arena, command),
-                  strings(arena, environment));
-      if (failure != 0) {
-        Errno errno = Errno.of(failure);
+      long result =
+          LibC.POSIX_SPAWNP.tryCall(
+              pid,
+              command.getFirst(),
+              actions,
+              MemorySegment.NULL,
+              strings(arena, command),
+              strings(arena, environment));
+      if (result < 0) {
+        Errno errno = LibC.errno(result);
         throw new FsException(errno, command.getFirst() + " cannot be run: " + errno.words());
       }
       return new ChildProcess(pid.get(ValueLayout.JAVA_INT, 0));
-    } catch (Throwable e) {
-      throw LibC.unexpected(e);
     }
   }
 
@@ -184,22 +156,12 @@ public final class ChildProcess {
 
   private OptionalInt waitpid(int options) {
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment state = LibC.state(arena);
       MemorySegment status = arena.allocate(ValueLayout.JAVA_INT);
-      int ended;
-      while ((ended = (int) WAITPID.invokeExact(state, pid, status, options)) < 0) {
-        if (LibC.errno(state) != Errno.EINTR.number()) {
-          throw new FsException(
-              Errno.of(LibC.errno(state)), "waiting for process " + pid + " failed");
-        }
-      }
-      if (ended == 0) {
+      if (LibC.WAITPID.callRestarting(pid, status, options) == 0) {
         return OptionalInt.empty();
       }
       int word = status.get(ValueLayout.JAVA_INT, 0);
       return OptionalInt.of((word & 0x7f) == 0 ? (word >>> 8) & 0xff : 128 + (word & 0x7f));
-    } catch (Throwable e) {
-      throw LibC.unexpected(e);
     }
   }
 
@@ -207,7 +169,7 @@ public final class ChildProcess {
   private static MemorySegment strings(Arena arena, List<String> texts) {
     MemorySegment array = arena.allocate(ValueLayout.ADDRESS, texts.size() + 1L);
     for (int i = 0; i < texts.size(); i++) {
-      array.setAtIndex(ValueLayout.ADDRESS, i, LibC.path(arena, texts.get(i)));
+      array.setAtIndex(ValueLayout.ADDRESS, i, LibC.string(arena, texts.get(i)));
     }
     return array;
   }

@@ -2,10 +2,6 @@ package io.distfs.mount.point;
 
 import io.distfs.shared.libc.LibC;
 import java.lang.foreign.Arena;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
-import java.lang.invoke.MethodHandle;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -23,11 +19,6 @@ public final class DeadMount {
   private static final long STATFS_BYTES = 512;
 
   private static final Duration PATIENCE = Duration.ofSeconds(1);
-
-  private static final MethodHandle STATFS =
-      LibC.function(
-          "statfs",
-          FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.ADDRESS, ValueLayout.ADDRESS));
 
   private DeadMount() {}
 
@@ -59,12 +50,7 @@ public final class DeadMount {
   /** The errno of statfs(2) on a path; 0 if it succeeds. */
   static int statfsErrno(String path) {
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment state = LibC.state(arena);
-      MemorySegment answer = arena.allocate(STATFS_BYTES, Long.BYTES);
-      int result = (int) STATFS.invokeExact(state, LibC.path(arena, path), answer);
-      return result == 0 ? 0 : LibC.errno(state);
-    } catch (Throwable e) { // what MethodHandle.invokeExact declares; statfs throws nothing
-      throw new IllegalStateException("calling statfs", e);
+      return (int) -LibC.STATFS.tryCall(path, arena.allocate(STATFS_BYTES, Long.BYTES));
     }
   }
 }

@@ -2,6 +2,8 @@ package io.distfs.mount.point;
 
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.libc.Accounts;
+import io.distfs.shared.libc.FileDescriptors;
+import io.distfs.shared.libc.LibC;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,8 +46,8 @@ public final class ExitReport {
           file.getParent(),
           PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
       Files.deleteIfExists(file);
-      int descriptor = SystemCalls.open(Files.createFile(file));
-      int _ = SystemCalls.call("flock", descriptor, LOCK_EX);
+      int descriptor = FileDescriptors.open(Files.createFile(file));
+      LibC.FLOCK.call(descriptor, LOCK_EX);
       return new ExitReport(file, descriptor);
     } catch (IOException | FsException e) {
       LOG.info("umount will flush, but not wait for this process: {}", e.toString());

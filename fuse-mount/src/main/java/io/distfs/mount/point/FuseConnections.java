@@ -1,13 +1,8 @@
 package io.distfs.mount.point;
 
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
-
-import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
 import io.distfs.shared.libc.LibC;
 import java.io.IOException;
-import java.lang.foreign.Arena;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.invoke.MethodHandle;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -28,10 +23,6 @@ final class FuseConnections {
   private static final long CLOSE_ON_EXEC = 1;
   private static final long CREATE = 6;
 
-  private static final FunctionDescriptor SYSCALL =
-      FunctionDescriptor.of(
-          JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG);
-
   private FuseConnections() {}
 
   /**
@@ -44,32 +35,15 @@ final class FuseConnections {
     return Files.isWritable(usual) ? usual : mounted().resolve(number).resolve("abort");
   }
 
-  /**
-   * Its two descriptors stay open until the process ends. Linked here: that takes milliseconds of a
-   * start, and most machines do not need it.
-   */
+  /** Its two descriptors stay open until the process ends. */
   private static Path mounted() throws IOException {
-    MethodHandle syscall = LibC.variadic("syscall", SYSCALL, 1);
-    try (Arena arena = Arena.ofConfined()) {
-      long context = call(syscall, FSOPEN, arena.allocateFrom("fusectl").address(), CLOSE_ON_EXEC);
-      long _ = call(syscall, FSCONFIG, context, CREATE);
-      long mount = call(syscall, FSMOUNT, context, CLOSE_ON_EXEC);
-      return Path.of("/proc/" + ProcessHandle.current().pid() + "/fd/" + mount);
-    }
-  }
-
-  private static long call(MethodHandle syscall, long number, long first, long second)
-      throws IOException {
-    long result;
     try {
-      result = (long) syscall.invokeExact(LibC.state(), number, first, second, 0L, 0L, 0L);
-    } catch (Throwable e) {
-      throw LibC.unexpected(e);
+      int context = LibC.SYSCALL.call(FSOPEN, "fusectl", CLOSE_ON_EXEC);
+      LibC.SYSCALL.call(FSCONFIG, context, CREATE, 0, 0, 0);
+      int mount = LibC.SYSCALL.call(FSMOUNT, context, CLOSE_ON_EXEC, 0);
+      return Path.of("/proc/" + ProcessHandle.current().pid() + "/fd/" + mount);
+    } catch (FsException e) {
+      throw new IOException(USUAL + " is not mounted, and cannot be: " + e.errno().words(), e);
     }
-    if (result < 0) {
-      Errno errno = Errno.of(LibC.errno(LibC.state()));
-      throw new IOException(USUAL + " is not mounted, and cannot be: " + errno.words());
-    }
-    return result;
   }
 }

@@ -3,6 +3,7 @@ package io.distfs.mount.point;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.call.Waiting;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.libc.DescriptorSocket;
 import io.distfs.shared.libc.LibC;
 import java.io.IOException;
 import java.io.InputStream;

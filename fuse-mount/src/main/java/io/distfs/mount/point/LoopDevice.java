@@ -5,6 +5,8 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import io.distfs.client.call.Waiting;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.libc.FileDescriptors;
+import io.distfs.shared.libc.LibC;
 import io.distfs.shared.runtime.Futures;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -26,7 +28,6 @@ public final class LoopDevice implements AutoCloseable {
   private static final int LOOP_CTL_GET_FREE = 0x4C82;
   private static final int LOOP_CONFIGURE = 0x4C0A;
   private static final int LO_FLAGS_AUTOCLEAR = 4;
-  private static final int MFD_CLOEXEC = 1;
   private static final int CLONE_FS = 0x200;
 
   /** Size of struct loop_config, which begins with the backing descriptor. */
@@ -42,7 +43,7 @@ public final class LoopDevice implements AutoCloseable {
 
   private LoopDevice(Path path) {
     this.path = path;
-    this.descriptor = SystemCalls.open(path);
+    this.descriptor = FileDescriptors.open(path);
   }
 
   /**
@@ -78,24 +79,24 @@ public final class LoopDevice implements AutoCloseable {
   }
 
   private static Path freeDevice() {
-    int control = SystemCalls.open(CONTROL);
+    int control = FileDescriptors.open(CONTROL);
     try {
-      return Path.of("/dev/loop" + SystemCalls.call("ioctl", control, LOOP_CTL_GET_FREE));
+      return Path.of("/dev/loop" + LibC.IOCTL.call(control, LOOP_CTL_GET_FREE));
     } finally {
-      SystemCalls.close(control);
+      FileDescriptors.close(control);
     }
   }
 
   /** The backing file is anonymous, so that it keeps no filesystem busy at shutdown. */
   private void configure() {
-    int backing = SystemCalls.call("memfd_create", "distfs", MFD_CLOEXEC);
+    int backing = FileDescriptors.createAnonymous("distfs");
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment config = arena.allocate(CONFIG_BYTES, Long.BYTES);
       config.set(JAVA_INT, 0, backing);
       config.set(JAVA_INT, CONFIG_FLAGS_OFFSET, LO_FLAGS_AUTOCLEAR);
-      int _ = SystemCalls.call("ioctl", descriptor, LOOP_CONFIGURE, config);
+      LibC.IOCTL.call(descriptor, LOOP_CONFIGURE, config);
     } finally {
-      SystemCalls.close(backing);
+      FileDescriptors.close(backing);
     }
   }
 
@@ -128,8 +129,8 @@ public final class LoopDevice implements AutoCloseable {
     CompletableFuture<Void> done =
         CompletableFuture.runAsync(
             () -> {
-              int _ = SystemCalls.call("unshare", CLONE_FS); // other threads keep their directory
-              int _ = SystemCalls.call("chdir", directory);
+              LibC.UNSHARE.call(CLONE_FS); // other threads keep their directory
+              LibC.CHDIR.call(directory);
               action.run();
             },
             Thread.ofPlatform().name("distfs-blkdev")::start);
@@ -146,6 +147,6 @@ public final class LoopDevice implements AutoCloseable {
 
   @Override
   public void close() {
-    SystemCalls.close(descriptor);
+    FileDescriptors.close(descriptor);
   }
 }

@@ -1,6 +1,7 @@
 package io.distfs.mount.point;
 
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.libc.LibC;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,7 +17,7 @@ public final class ProcessSession {
    */
   public static void detach() {
     try {
-      int _ = SystemCalls.call("setsid");
+      LibC.SETSID.call();
     } catch (FsException e) {
       LOG.warn("the mount stays in the session of its caller: {}", e.getMessage());
     }

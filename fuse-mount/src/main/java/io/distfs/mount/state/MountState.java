@@ -3,10 +3,11 @@ package io.distfs.mount.state;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.distfs.mount.point.SystemCalls;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.error.Reasons;
+import io.distfs.shared.libc.FileDescriptors;
+import io.distfs.shared.libc.LibC;
 import io.distfs.shared.wire.WireReader;
 import io.distfs.shared.wire.WireWriter;
 import java.io.IOException;
@@ -56,7 +57,6 @@ public final class MountState {
   private static final Duration DEATH_WINDOW =
       Duration.ofSeconds(Long.getLong("distfs.deathWindowSeconds", 60));
 
-  private static final int MFD_CLOEXEC = 1;
   private static final VarHandle WORD = JAVA_LONG.varHandle();
 
   private final int descriptor;
@@ -93,15 +93,15 @@ public final class MountState {
 
   /** An empty state that this process owns. */
   public static MountState create() {
-    int descriptor = SystemCalls.call("memfd_create", "distfs-mount-state", MFD_CLOEXEC);
+    int descriptor = FileDescriptors.createAnonymous("distfs-mount-state");
     try {
-      int _ = SystemCalls.call("ftruncate", descriptor, BYTES);
+      LibC.FTRUNCATE.call(descriptor, BYTES);
       MountState state = new MountState(descriptor);
       state.memory.set(JAVA_LONG, OWNER, state.self.word());
       state.records.beginWriting();
       return state;
     } catch (FsException e) {
-      SystemCalls.close(descriptor);
+      FileDescriptors.close(descriptor);
       throw e;
     }
   }

@@ -1,8 +1,8 @@
 package io.distfs.mount.takeover;
 
-import io.distfs.mount.point.SystemCalls;
 import io.distfs.mount.state.MountState;
 import io.distfs.mount.state.ProcessIdentity;
+import io.distfs.shared.libc.FileDescriptors;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -21,7 +21,7 @@ public record Descriptors(int device, int state) {
 
   /** False after an unmount or an abort, when the device reports POLLERR. */
   boolean isConnected() {
-    return SystemCalls.poll(device, 0, Duration.ZERO) == 0;
+    return FileDescriptors.poll(device, 0, Duration.ZERO) == 0;
   }
 
   /** In another PID namespace, neither the owner nor the kernel's callers could be looked up. */
@@ -45,6 +45,6 @@ public record Descriptors(int device, int state) {
   }
 
   void close() {
-    list().forEach(SystemCalls::close);
+    list().forEach(FileDescriptors::close);
   }
 }

@@ -1,11 +1,11 @@
 package io.distfs.mount.takeover;
 
 import io.distfs.mount.point.ChildProcess;
-import io.distfs.mount.point.DescriptorSocket;
-import io.distfs.mount.point.SystemCalls;
 import io.distfs.mount.state.MountState;
 import io.distfs.mount.state.RecordedSettings;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.libc.DescriptorSocket;
+import io.distfs.shared.libc.FileDescriptors;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,8 +36,8 @@ public final class Invocation {
       for (String name :
           Objects.requireNonNullElse(System.getenv("LISTEN_FDNAMES"), "").split(":", -1)) {
         if (name.equals(PREDECESSOR) || Descriptors.NAMES.contains(name)) {
-          passed.put(name, SystemCalls.duplicate(descriptor));
-          SystemCalls.close(descriptor);
+          passed.put(name, FileDescriptors.duplicate(descriptor));
+          FileDescriptors.close(descriptor);
         }
         descriptor++;
       }

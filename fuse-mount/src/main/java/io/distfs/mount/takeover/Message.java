@@ -1,8 +1,8 @@
 package io.distfs.mount.takeover;
 
-import io.distfs.mount.point.DescriptorSocket;
-import io.distfs.mount.point.SystemCalls;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.libc.DescriptorSocket;
+import io.distfs.shared.libc.FileDescriptors;
 import io.distfs.shared.wire.WireReader;
 import io.distfs.shared.wire.WireWriter;
 import java.util.List;
@@ -77,7 +77,7 @@ record Message(Kind kind, long number, String text, @Nullable Descriptors descri
           in.text("text"),
           passed.isEmpty() ? null : new Descriptors(passed.get(0), passed.get(1)));
     } catch (FsException e) {
-      passed.forEach(SystemCalls::close);
+      passed.forEach(FileDescriptors::close);
       throw e;
     }
   }

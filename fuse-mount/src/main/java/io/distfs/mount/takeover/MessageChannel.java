@@ -1,10 +1,10 @@
 package io.distfs.mount.takeover;
 
-import io.distfs.mount.point.DescriptorSocket;
 import io.distfs.mount.state.ProcessIdentity;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.libc.Accounts;
+import io.distfs.shared.libc.DescriptorSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.distfs.mount.takeover;
 
 import io.distfs.client.call.Waiting;
-import io.distfs.mount.point.DescriptorSocket;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.libc.Accounts;
+import io.distfs.shared.libc.DescriptorSocket;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

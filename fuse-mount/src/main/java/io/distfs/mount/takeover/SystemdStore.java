@@ -1,7 +1,7 @@
 package io.distfs.mount.takeover;
 
-import io.distfs.mount.point.DescriptorSocket;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.libc.DescriptorSocket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.slf4j.Logger;

@@ -2,8 +2,8 @@ package io.distfs.mount.direct;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distfs.mount.point.SystemCalls;
 import io.distfs.shared.error.Errno;
+import io.distfs.shared.libc.FileDescriptors;
 import io.distfs.shared.libc.LibC;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -20,21 +20,21 @@ final class DeviceTest {
   void aLateWriteReachesNoFileThatWasOpenedSinceTheClose(@TempDir Path directory)
       throws IOException {
     Path rescued = Files.createFile(directory.resolve("rescued"));
-    int file = SystemCalls.call("open", rescued, O_RDWR);
-    Device device = new Device(SystemCalls.call("open", "/dev/null", O_RDWR));
+    int file = LibC.OPEN.call(rescued, O_RDWR);
+    Device device = new Device(LibC.OPEN.call("/dev/null", O_RDWR));
 
     device.close();
     // Takes the device's number if that is free, as the next open in the process could.
-    int next = SystemCalls.call("fcntl", file, F_DUPFD, device.descriptor());
+    int next = LibC.FCNTL.call(file, F_DUPFD, device.descriptor());
 
     try (Arena arena = Arena.ofConfined()) {
-      int errno = device.write(LibC.state(arena), arena.allocate(8), 8);
+      int errno = device.write(arena.allocate(8), 8);
 
       assertThat(rescued).isEmptyFile();
       assertThat(errno).isEqualTo(Errno.EBADF.number());
     } finally {
-      SystemCalls.close(next);
-      SystemCalls.close(file);
+      FileDescriptors.close(next);
+      FileDescriptors.close(file);
     }
   }
 }

@@ -2,6 +2,7 @@ package io.distfs.mount.point;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distfs.shared.libc.FileDescriptors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,7 +55,7 @@ class KillWatchTest {
   void aSuccessorThatLosesToARivalDoesNotEndTheConnection() throws Exception {
     Path abort = Files.createFile(folder.resolve("abort"));
     Process killed = new ProcessBuilder("python3", "-c", HALF_GONE).start();
-    int descriptor = SystemCalls.open(Path.of("/dev/null"));
+    int descriptor = FileDescriptors.open(Path.of("/dev/null"));
     // The rival frees the stuck daemon, and this successor is refused.
     List<String> loser = List.of("sh", "-c", "kill -KILL " + killed.pid() + "; exit 36");
     var plan =
@@ -66,7 +67,7 @@ class KillWatchTest {
       assertThat(abort).isEmptyFile();
     } finally {
       killed.destroyForcibly();
-      SystemCalls.close(descriptor);
+      FileDescriptors.close(descriptor);
     }
   }
 
@@ -75,7 +76,7 @@ class KillWatchTest {
   void failedStartsAreRepeatedUntilOneIsFinal(String lastWord) throws Exception {
     Path starts = folder.resolve("starts");
     Process killed = new ProcessBuilder("python3", "-c", HALF_GONE).start();
-    int descriptor = SystemCalls.open(Path.of("/dev/null"));
+    int descriptor = FileDescriptors.open(Path.of("/dev/null"));
     String script =
         "printf x >>$0; if [ $(cat $0) = xxx ]; then kill -KILL %d; echo %s; fi; exit 2"
             .formatted(killed.pid(), lastWord);
@@ -91,7 +92,7 @@ class KillWatchTest {
       assertThat(starts).hasContent("xxx");
     } finally {
       killed.destroyForcibly();
-      SystemCalls.close(descriptor);
+      FileDescriptors.close(descriptor);
     }
   }
 

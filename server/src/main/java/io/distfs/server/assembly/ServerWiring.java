@@ -29,6 +29,7 @@ import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.http.Route;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.libc.DescriptorSocket;
 import io.distfs.shared.metrics.Metrics;
 import io.distfs.shared.route.Routes;
 import io.distfs.shared.runtime.Ordered;
@@ -304,7 +305,7 @@ public final class ServerWiring {
           "no admin socket, so the cluster cannot be changed from this server: the path"
               + " {} is longer than {} bytes",
           socket,
-          AdminSocket.PATH_BYTES_MAX);
+          DescriptorSocket.PATH_BYTES_MAX);
     }
   }
 

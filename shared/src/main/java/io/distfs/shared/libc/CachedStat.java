@@ -1,31 +1,19 @@
 package io.distfs.shared.libc;
 
+import static io.distfs.shared.libc.OpenFlags.AT_FDCWD;
+import static io.distfs.shared.libc.OpenFlags.AT_STATX_DONT_SYNC;
+
 import java.lang.foreign.Arena;
-import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.lang.invoke.MethodHandle;
 import java.nio.file.Path;
 import java.util.OptionalLong;
 
 /** statx(2) from the kernel's cache, which responds while a FUSE daemon hangs. Stateless. */
 public final class CachedStat {
-  private static final int AT_FDCWD = -100;
-  private static final int AT_STATX_DONT_SYNC = 0x4000;
   private static final int STATX_INO = 0x100;
-  private static final int STATX_BYTES = 256;
+  static final int STATX_BYTES = 256;
   private static final int INO_OFFSET = 32;
-
-  private static final MethodHandle STATX =
-      LibC.function(
-          "statx",
-          FunctionDescriptor.of(
-              ValueLayout.JAVA_INT,
-              ValueLayout.JAVA_INT,
-              ValueLayout.ADDRESS,
-              ValueLayout.JAVA_INT,
-              ValueLayout.JAVA_INT,
-              ValueLayout.ADDRESS));
 
   private CachedStat() {}
 
@@ -33,19 +21,9 @@ public final class CachedStat {
   public static OptionalLong inodeNumber(Path point) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment result = arena.allocate(STATX_BYTES, Long.BYTES);
-      int status =
-          (int)
-              STATX.invokeExact(
-                  LibC.state(),
-                  AT_FDCWD,
-                  LibC.path(arena, point.toString()),
-                  AT_STATX_DONT_SYNC,
-                  STATX_INO,
-                  result);
+      long status = LibC.STATX.tryCall(AT_FDCWD, point, AT_STATX_DONT_SYNC, STATX_INO, result);
       long number = result.get(ValueLayout.JAVA_LONG, INO_OFFSET);
       return status == 0 && number != 0 ? OptionalLong.of(number) : OptionalLong.empty();
-    } catch (Throwable e) {
-      throw LibC.unexpected(e);
     }
   }
 }

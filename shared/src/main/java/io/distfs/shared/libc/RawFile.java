@@ -1,7 +1,9 @@
 package io.distfs.shared.libc;
 
-import static java.lang.foreign.ValueLayout.ADDRESS;
-import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static io.distfs.shared.libc.OpenFlags.AT_EMPTY_PATH;
+import static io.distfs.shared.libc.OpenFlags.O_CLOEXEC;
+import static io.distfs.shared.libc.OpenFlags.O_NONBLOCK;
+import static io.distfs.shared.libc.OpenFlags.O_RDWR;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
@@ -9,9 +11,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import java.io.IOException;
 import java.lang.foreign.Arena;
-import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
-import java.lang.invoke.MethodHandle;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -21,42 +21,12 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
  * transfers under way, and a later one fails: its descriptor may be another file's by then.
  */
 public final class RawFile implements AutoCloseable {
-  /** {@code O_DIRECT}, which differs between architectures. */
-  public static final int O_DIRECT =
-      System.getProperty("os.arch").equals("aarch64") ? 0x10000 : 0x4000;
 
-  private static final int O_RDWR = 2;
-  private static final int O_NONBLOCK = 0x800;
-  private static final int O_CLOEXEC = 0x80000;
-  private static final int EDQUOT = 122;
-  private static final int EINTR_RETRIES_MAX = 1000;
-
-  private static final FunctionDescriptor TRANSFER =
-      FunctionDescriptor.of(JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG, JAVA_LONG);
-  private static final MethodHandle OPEN =
-      LibC.variadic("open", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT), 2);
-  private static final MethodHandle CLOSE =
-      LibC.function("close", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
-  private static final MethodHandle PREAD = LibC.function("pread", TRANSFER);
-  private static final MethodHandle PWRITE = LibC.function("pwrite", TRANSFER);
-  private static final MethodHandle FDATASYNC =
-      LibC.function("fdatasync", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
-  private static final MethodHandle POSIX_FALLOCATE =
-      LibC.function(
-          "posix_fallocate", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG));
-
-  private static final int AT_EMPTY_PATH = 0x1000;
   private static final int STATX_BLOCKS = 0x400;
-  private static final long STATX_BYTES = 256;
   private static final long STATX_BLOCKS_OFFSET = 48;
   private static final long STATX_BLOCK_BYTES = 512;
-  private static final MethodHandle STATX =
-      LibC.function(
-          "statx", FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT, JAVA_INT, ADDRESS));
 
-  private static final MethodHandle GETPAGESIZE =
-      LibC.function("getpagesize", FunctionDescriptor.of(JAVA_INT));
-  private static final int PAGE_BYTES = askPageBytes();
+  private static final int PAGE_BYTES = LibC.GETPAGESIZE.call();
 
   private final Path file;
   private final int descriptor;
@@ -89,18 +59,11 @@ public final class RawFile implements AutoCloseable {
   }
 
   private static RawFile opened(Path file, int flags) {
-    MemorySegment state = LibC.state();
-    int descriptor;
-    try (Arena arena = Arena.ofConfined()) {
-      MemorySegment path = LibC.path(arena, file.toString());
-      descriptor = (int) OPEN.invokeExact(state, path, O_CLOEXEC | flags);
-    } catch (Throwable e) {
-      throw LibC.unexpected(e);
-    }
+    long descriptor = LibC.OPEN.tryCall(file, O_CLOEXEC | flags);
     if (descriptor < 0) {
-      throw new FsException(Errno.of(LibC.errno(state)), file + ": cannot be opened");
+      throw new FsException(LibC.errno(descriptor), file + ": cannot be opened");
     }
-    return new RawFile(file, descriptor);
+    return new RawFile(file, (int) descriptor);
   }
 
   /** A path by which this process opens the same file again, whatever became of its name. */
@@ -114,17 +77,10 @@ public final class RawFile implements AutoCloseable {
    * @throws FsException with the errno of the call, ENOSPC first of all
    */
   public void allocate(long bytes) {
-    int error = Errno.EINTR.number();
-    for (int i = 0; i < EINTR_RETRIES_MAX && error == Errno.EINTR.number(); i++) {
-      try {
-        error = (int) POSIX_FALLOCATE.invokeExact(LibC.state(), descriptor, 0L, bytes);
-      } catch (Throwable e) {
-        throw LibC.unexpected(e);
-      }
-    }
-    if (error != 0) {
+    long result = LibC.POSIX_FALLOCATE.tryCallRestarting(descriptor, 0, bytes);
+    if (result < 0) {
       throw new FsException(
-          Errno.of(error), "%s: cannot allocate %d bytes on disk".formatted(file, bytes));
+          LibC.errno(result), "%s: cannot allocate %d bytes on disk".formatted(file, bytes));
     }
   }
 
@@ -134,24 +90,18 @@ public final class RawFile implements AutoCloseable {
    */
   public long allocatedBytes() {
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment state = LibC.state();
-      MemorySegment answer = arena.allocate(STATX_BYTES, Long.BYTES);
-      int result =
-          (int)
-              STATX.invokeExact(
-                  state, descriptor, arena.allocateFrom(""), AT_EMPTY_PATH, STATX_BLOCKS, answer);
-      if (result != 0) {
-        throw new FsException(Errno.of(LibC.errno(state)), file + ": no attributes");
+      MemorySegment answer = arena.allocate(CachedStat.STATX_BYTES, Long.BYTES);
+      long result = LibC.STATX.tryCall(descriptor, "", AT_EMPTY_PATH, STATX_BLOCKS, answer);
+      if (result < 0) {
+        throw new FsException(LibC.errno(result), file + ": no attributes");
       }
       return answer.get(JAVA_LONG, STATX_BLOCKS_OFFSET) * STATX_BLOCK_BYTES;
-    } catch (Throwable e) {
-      throw LibC.unexpected(e);
     }
   }
 
   /** Fills memory from an offset; returns how many bytes were there. */
   public long read(long offset, MemorySegment into) throws IOException {
-    return transfer(PREAD, "read", offset, into);
+    return transfer(LibC.PREAD, "read", offset, into);
   }
 
   /** Fills all of some memory from an offset, and fails where the file ends before. */
@@ -176,7 +126,7 @@ public final class RawFile implements AutoCloseable {
   public void write(long offset, MemorySegment from) throws IOException {
     long done = 0;
     while (done < from.byteSize()) {
-      long count = transfer(PWRITE, "written", offset + done, from.asSlice(done));
+      long count = transfer(LibC.PWRITE, "written", offset + done, from.asSlice(done));
       if (count == 0) {
         throw new IOException("nothing written at " + (offset + done));
       }
@@ -186,27 +136,22 @@ public final class RawFile implements AutoCloseable {
 
   /** Makes durable all that was written, as {@code fdatasync(2)}. */
   public void force() throws IOException {
-    sync(FDATASYNC);
+    sync(LibC.FDATASYNC);
   }
 
   /** Makes the whole filesystem durable, as {@code syncfs(2)}. */
   public void syncFilesystem() throws IOException {
-    sync(LibC.function("syncfs", FunctionDescriptor.of(JAVA_INT, JAVA_INT)));
+    sync(LibC.SYNCFS);
   }
 
-  private void sync(MethodHandle call) throws IOException {
+  private void sync(LibC function) throws IOException {
     use.readLock().lock();
     try {
       requireOpen();
-      MemorySegment state = LibC.state();
-      int result = (int) call.invokeExact(state, descriptor);
-      if (result != 0) {
-        throw new IOException(file + " cannot be fsynced: " + Errno.of(LibC.errno(state)));
+      long result = function.tryCall(descriptor);
+      if (result < 0) {
+        throw new IOException(file + " cannot be fsynced: " + LibC.errno(result));
       }
-    } catch (IOException e) {
-      throw e;
-    } catch (Throwable e) {
-      throw LibC.unexpected(e);
     } finally {
       use.readLock().unlock();
     }
@@ -219,40 +164,25 @@ public final class RawFile implements AutoCloseable {
     }
   }
 
-  private long transfer(MethodHandle call, String what, long offset, MemorySegment memory)
+  private long transfer(LibC function, String what, long offset, MemorySegment memory)
       throws IOException {
+    long count;
     use.readLock().lock();
     try {
       requireOpen();
-      return transferOpen(call, what, offset, memory);
+      count = function.tryCallRestarting(descriptor, memory, memory.byteSize(), offset);
     } finally {
       use.readLock().unlock();
     }
-  }
-
-  private long transferOpen(MethodHandle call, String what, long offset, MemorySegment memory)
-      throws IOException {
-    MemorySegment state = LibC.state();
-    for (int i = 0; i < EINTR_RETRIES_MAX; i++) {
-      long count;
-      try {
-        count = (long) call.invokeExact(state, descriptor, memory, memory.byteSize(), offset);
-      } catch (Throwable e) {
-        throw LibC.unexpected(e);
-      }
-      if (count >= 0) {
-        return count;
-      }
-      if (LibC.errno(state) != Errno.EINTR.number()) {
-        break;
-      }
+    if (count >= 0) {
+      return count;
     }
-    int error = LibC.errno(state);
+    Errno errno = LibC.errno(count);
     String failure = "%d bytes at %d cannot be %s".formatted(memory.byteSize(), offset, what);
-    if (error == Errno.ENOSPC.number() || error == EDQUOT) {
+    if (errno == Errno.ENOSPC || errno == Errno.EDQUOT) {
       throw new FsException(Errno.ENOSPC, file + ": " + failure);
     }
-    throw new IOException(failure + ": " + Errno.of(error));
+    throw new IOException(failure + ": " + errno);
   }
 
   /** Harmless when it is closed already. Tells of no error: whoever wrote has forced, too. */
@@ -262,10 +192,8 @@ public final class RawFile implements AutoCloseable {
     try {
       if (!closed) {
         closed = true;
-        int _ = (int) CLOSE.invokeExact(LibC.state(), descriptor);
+        long _ = LibC.CLOSE.tryCall(descriptor);
       }
-    } catch (Throwable e) {
-      throw LibC.unexpected(e);
     } finally {
       use.writeLock().unlock();
     }
@@ -274,13 +202,5 @@ public final class RawFile implements AutoCloseable {
   /** Bytes of a page of memory, and of the page cache. */
   public static int pageBytes() {
     return PAGE_BYTES;
-  }
-
-  private static int askPageBytes() {
-    try {
-      return (int) GETPAGESIZE.invokeExact(LibC.state());
-    } catch (Throwable e) {
-      throw LibC.unexpected(e);
-    }
   }
 }

@@ -1,13 +1,10 @@
 package io.distfs.shared.libc;
 
-import static java.lang.foreign.ValueLayout.ADDRESS;
-import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
+import static io.distfs.shared.libc.OpenFlags.O_CLOEXEC;
+import static io.distfs.shared.libc.OpenFlags.O_NONBLOCK;
 
 import java.lang.foreign.Arena;
-import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
-import java.lang.invoke.MethodHandle;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -27,8 +24,6 @@ import org.jspecify.annotations.Nullable;
 public final class SocketDiag {
   private static final int AF_NETLINK = 16;
   private static final int SOCK_RAW = 3;
-  private static final int SOCK_NONBLOCK = 0x800; // the answer is there as soon as it was asked
-  private static final int SOCK_CLOEXEC = 0x80000;
   private static final int NETLINK_SOCK_DIAG = 4;
 
   private static final short SOCK_DIAG_BY_FAMILY = 20;
@@ -48,15 +43,6 @@ public final class SocketDiag {
   private static final int INODE = UID + 4;
   private static final int ANSWER_BYTES = INODE + 4;
 
-  private static final FunctionDescriptor TRANSFER =
-      FunctionDescriptor.of(JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG);
-  private static final MethodHandle SOCKET =
-      LibC.function("socket", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT));
-  private static final MethodHandle WRITE = LibC.function("write", TRANSFER);
-  private static final MethodHandle READ = LibC.function("read", TRANSFER);
-  private static final MethodHandle CLOSE =
-      LibC.function("close", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
-
   private SocketDiag() {}
 
   /**
@@ -70,28 +56,22 @@ public final class SocketDiag {
 
   /** The end that has the first address; null if there is none, or the kernel cannot be asked. */
   public static @Nullable End find(InetSocketAddress own, InetSocketAddress other) {
+    // The response is there as soon as the request is written.
+    long socket =
+        LibC.SOCKET.tryCall(AF_NETLINK, SOCK_RAW | O_NONBLOCK | O_CLOEXEC, NETLINK_SOCK_DIAG);
+    if (socket < 0) {
+      return null;
+    }
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment state = LibC.state(arena);
-      int socket =
-          (int)
-              SOCKET.invokeExact(
-                  state, AF_NETLINK, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, NETLINK_SOCK_DIAG);
-      if (socket < 0) {
-        return null;
-      }
-      try {
-        MemorySegment message = arena.allocate(ANSWER_BYTES_MAX, Long.BYTES);
-        ask(message.asByteBuffer().order(ByteOrder.nativeOrder()), own, other);
-        long written = (long) WRITE.invokeExact(state, socket, message, (long) QUESTION_BYTES);
-        long read = (long) READ.invokeExact(state, socket, message, (long) ANSWER_BYTES_MAX);
-        return written == QUESTION_BYTES
-            ? answer(message.asByteBuffer().order(ByteOrder.nativeOrder()), read)
-            : null;
-      } finally {
-        int _ = (int) CLOSE.invokeExact(state, socket);
-      }
-    } catch (Throwable e) {
-      throw LibC.unexpected(e);
+      MemorySegment message = arena.allocate(ANSWER_BYTES_MAX, Long.BYTES);
+      ask(message.asByteBuffer().order(ByteOrder.nativeOrder()), own, other);
+      long written = LibC.WRITE.tryCall(socket, message, QUESTION_BYTES);
+      long read = LibC.READ.tryCall(socket, message, ANSWER_BYTES_MAX);
+      return written == QUESTION_BYTES
+          ? answer(message.asByteBuffer().order(ByteOrder.nativeOrder()), read)
+          : null;
+    } finally {
+      FileDescriptors.close((int) socket);
     }
   }
 

@@ -1,12 +1,6 @@
 package io.distfs.shared.signal;
 
-import static java.lang.foreign.ValueLayout.ADDRESS;
-import static java.lang.foreign.ValueLayout.JAVA_INT;
-
 import io.distfs.shared.libc.LibC;
-import java.lang.foreign.Arena;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandleProxies;
 import java.lang.invoke.MethodHandles;
@@ -17,8 +11,7 @@ public enum Signal {
   HUP(1),
   INT(2);
 
-  private static final MethodHandle SIGNAL =
-      LibC.function("signal", FunctionDescriptor.of(ADDRESS, JAVA_INT, ADDRESS));
+  private static final int SIG_DFL = 0;
 
   private final int number;
 
@@ -34,8 +27,8 @@ public enum Signal {
    * all the same, in a way that nothing silences.
    */
   public void answer(Runnable work) {
-    try (Arena arena = Arena.ofConfined()) {
-      var _ = (MemorySegment) SIGNAL.invokeExact(LibC.state(arena), number, MemorySegment.NULL);
+    long _ = LibC.SIGNAL.tryCall(number, SIG_DFL);
+    try {
       Class<?> signal = Class.forName("sun.misc.Signal");
       Class<?> handler = Class.forName("sun.misc.SignalHandler");
       MethodHandle run =
@@ -48,8 +41,8 @@ public enum Signal {
       Object answer = MethodHandleProxies.asInterfaceInstance(handler, run);
       Object which = signal.getConstructor(String.class).newInstance(name());
       var _ = signal.getMethod("handle", signal, handler).invoke(null, which, answer);
-    } catch (Throwable e) { // what MethodHandle.invokeExact declares
-      throw LibC.unexpected(e);
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("this JDK cannot handle signals", e);
     }
   }
 }

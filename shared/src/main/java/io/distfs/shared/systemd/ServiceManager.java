@@ -1,6 +1,9 @@
 package io.distfs.shared.systemd;
 
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.libc.DescriptorSocket;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,9 +57,11 @@ public final class ServiceManager {
     if (socket == null || socket.isEmpty()) {
       return;
     }
-    int errno = UnixDatagram.send(socket, message.getBytes(StandardCharsets.UTF_8));
-    if (errno != 0) {
-      LOG.warn("telling the service manager on {} failed: errno {}", socket, errno);
+    try (DescriptorSocket manager =
+        DescriptorSocket.connect(DescriptorSocket.Type.DATAGRAM, socket)) {
+      manager.send(message.getBytes(StandardCharsets.UTF_8), List.of());
+    } catch (FsException e) {
+      LOG.warn("telling the service manager on {} failed: {}", socket, e.getMessage());
     }
   }
 }

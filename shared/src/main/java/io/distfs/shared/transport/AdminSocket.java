@@ -3,6 +3,7 @@ package io.distfs.shared.transport;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.error.Reasons;
+import io.distfs.shared.libc.DescriptorSocket;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -26,8 +27,6 @@ import java.util.concurrent.TimeUnit;
  * there may change the cluster. The frames are those of TCP. Thread-safe.
  */
 public final class AdminSocket implements AutoCloseable {
-  /** Of a path, by the kernel's {@code sockaddr_un}. */
-  public static final int PATH_BYTES_MAX = 107;
 
   private static final long HELD_BYTES_MAX = 16L << 20;
   private static final long STOP_MILLIS_MAX = 1_000;
@@ -44,7 +43,8 @@ public final class AdminSocket implements AutoCloseable {
 
   /** Whether a socket can have this path. */
   public static boolean fits(Path path) {
-    return path.toString().getBytes(StandardCharsets.UTF_8).length <= PATH_BYTES_MAX;
+    return path.toString().getBytes(StandardCharsets.UTF_8).length
+        <= DescriptorSocket.PATH_BYTES_MAX;
   }
 
   /**

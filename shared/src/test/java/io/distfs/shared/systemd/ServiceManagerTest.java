@@ -1,14 +1,16 @@
 package io.distfs.shared.systemd;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.libc.DescriptorSocket;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ServiceManagerTest {
-  private static final int ENOENT = 2;
-  private static final int ENAMETOOLONG = 36;
 
   @TempDir Path folder;
 
@@ -19,9 +21,14 @@ class ServiceManagerTest {
   }
 
   @Test
-  void theErrnoIsTold() {
-    assertThat(UnixDatagram.send(folder.resolve("nobody").toString(), new byte[] {1}))
-        .isEqualTo(ENOENT);
-    assertThat(UnixDatagram.send("/" + "x".repeat(200), new byte[] {1})).isEqualTo(ENAMETOOLONG);
+  void aFailedConnectionHasItsErrno() {
+    assertThatThrownBy(
+            () -> DescriptorSocket.connect(DescriptorSocket.Type.DATAGRAM, folder + "/nobody"))
+        .isInstanceOfSatisfying(
+            FsException.class, e -> assertThat(e.errno()).isEqualTo(Errno.ENOENT));
+    assertThatThrownBy(
+            () -> DescriptorSocket.connect(DescriptorSocket.Type.DATAGRAM, "/" + "x".repeat(200)))
+        .isInstanceOfSatisfying(
+            FsException.class, e -> assertThat(e.errno()).isEqualTo(Errno.ENAMETOOLONG));
   }
 }

@@ -7,9 +7,9 @@ import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.libc.Accounts;
-import io.distfs.shared.libc.LibC;
 import java.io.IOException;
 import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.net.InetAddress;
@@ -33,8 +33,12 @@ class ServerTrustTest {
   private static final Duration DEADLINE = Duration.ofSeconds(5);
 
   /** Of the calling thread alone: whose its sockets are. */
+  @SuppressWarnings("restricted") // int setfsuid(uid_t)
   private static final MethodHandle SETFSUID =
-      LibC.function("setfsuid", FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
+      Linker.nativeLinker()
+          .downcallHandle(
+              Linker.nativeLinker().defaultLookup().findOrThrow("setfsuid"),
+              FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
 
   private final HostPort address = FreePort.next();
 
@@ -67,9 +71,9 @@ class ServerTrustTest {
 
   private ServerSocket listen() throws IOException {
     try {
-      int _ = (int) SETFSUID.invokeExact(LibC.state(), NOBODY);
+      int _ = (int) SETFSUID.invokeExact(NOBODY);
     } catch (Throwable e) {
-      throw LibC.unexpected(e);
+      throw new AssertionError(e);
     }
     return new ServerSocket(address.port(), 1, InetAddress.getByName(address.host()));
   }

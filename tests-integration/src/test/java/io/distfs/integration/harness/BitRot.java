@@ -1,6 +1,7 @@
 package io.distfs.integration.harness;
 
 import io.distfs.server.block.format.Geometry;
+import io.distfs.shared.libc.OpenFlags;
 import io.distfs.shared.libc.RawFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -68,7 +69,7 @@ public final class BitRot {
    * With O_DIRECT: the kernel calls a dirty page beside the server's direct writes an I/O error.
    */
   private static void flipByte(Path file, int offset) throws IOException {
-    try (RawFile raw = RawFile.open(file, RawFile.O_DIRECT);
+    try (RawFile raw = RawFile.open(file, OpenFlags.O_DIRECT);
         Arena arena = Arena.ofConfined()) {
       MemorySegment page = arena.allocate(PAGE_BYTES, PAGE_BYTES);
       int within = offset % PAGE_BYTES;

@@ -1,6 +1,7 @@
 package io.distfs.server.block.medium;
 
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.libc.OpenFlags;
 import io.distfs.shared.libc.RawFile;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -38,7 +39,7 @@ final class DirectIo implements AutoCloseable {
     }
     RawFile file = null;
     try (Arena arena = Arena.ofConfined()) {
-      file = RawFile.open(path, RawFile.O_DIRECT);
+      file = RawFile.open(path, OpenFlags.O_DIRECT);
       // Some filesystems take the flag, and refuse what is done with it.
       long _ = file.read(0, arena.allocate(PAGE_BYTES, PAGE_BYTES));
       return new DirectIo(file);

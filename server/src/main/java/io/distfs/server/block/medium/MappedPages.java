@@ -1,14 +1,8 @@
 package io.distfs.server.block.medium;
 
-import static java.lang.foreign.ValueLayout.ADDRESS;
-import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
-
 import io.distfs.shared.libc.LibC;
 import java.io.IOException;
-import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
-import java.lang.invoke.MethodHandle;
 
 /** Pages of a mapped file, read by the kernel before somebody touches them. Stateless. */
 final class MappedPages {
@@ -19,9 +13,6 @@ final class MappedPages {
 
   private static final int EFAULT = 14;
   private static final int EHWPOISON = 133;
-
-  private static final MethodHandle MADVISE =
-      LibC.function("madvise", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT));
 
   private MappedPages() {}
 
@@ -48,12 +39,6 @@ final class MappedPages {
   }
 
   private static int advise(MemorySegment range, int advice) {
-    MemorySegment state = LibC.state();
-    try {
-      int result = (int) MADVISE.invokeExact(state, range, range.byteSize(), advice);
-      return result == 0 ? 0 : LibC.errno(state);
-    } catch (Throwable e) {
-      throw LibC.unexpected(e);
-    }
+    return (int) -LibC.MADVISE.tryCall(range, range.byteSize(), advice);
   }
 }

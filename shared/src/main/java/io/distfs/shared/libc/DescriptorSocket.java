@@ -1,5 +1,6 @@
-package io.distfs.mount.point;
+package io.distfs.shared.libc;
 
+import static io.distfs.shared.libc.OpenFlags.O_CLOEXEC;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
@@ -7,8 +8,6 @@ import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
-import io.distfs.shared.libc.LibC;
-import io.distfs.shared.transport.AdminSocket;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -31,15 +30,16 @@ public final class DescriptorSocket implements AutoCloseable {
   /** Of a message. */
   public static final int BYTES_MAX = 8192;
 
+  /** Of a path, by the kernel's {@code sockaddr_un}. */
+  public static final int PATH_BYTES_MAX = 107;
+
   private static final short AF_UNIX = 1;
-  private static final int SOCK_CLOEXEC = 02000000;
   private static final int SOL_SOCKET = 1;
   private static final int SO_PEERCRED = 17;
   private static final int SCM_RIGHTS = 1;
   private static final int MSG_NOSIGNAL = 0x4000;
   private static final int MSG_CMSG_CLOEXEC = 0x40000000;
   private static final int SHUT_RDWR = 2;
-  private static final int POLLIN = 1;
   private static final int BACKLOG = 64;
   private static final int DESCRIPTORS_MAX = 2;
 
@@ -58,7 +58,7 @@ public final class DescriptorSocket implements AutoCloseable {
     private final int flags;
 
     Type(int number) {
-      flags = number | SOCK_CLOEXEC;
+      flags = number | O_CLOEXEC;
     }
   }
 
@@ -81,7 +81,7 @@ public final class DescriptorSocket implements AutoCloseable {
   public static Pair pair(Type type) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment ends = arena.allocate(JAVA_INT, 2);
-      int _ = SystemCalls.call("socketpair", AF_UNIX, type.flags, 0, ends);
+      LibC.SOCKETPAIR.call(AF_UNIX, type.flags, 0, ends);
       return new Pair(
           new DescriptorSocket(ends.getAtIndex(JAVA_INT, 0)),
           new DescriptorSocket(ends.getAtIndex(JAVA_INT, 1)));
@@ -90,7 +90,7 @@ public final class DescriptorSocket implements AutoCloseable {
 
   /** Connects to a path; a leading '@' stands for the abstract namespace. */
   public static DescriptorSocket connect(Type type, String path) {
-    return open(type, "connect", path);
+    return open(type, LibC.CONNECT, path);
   }
 
   /**
@@ -105,10 +105,10 @@ public final class DescriptorSocket implements AutoCloseable {
       throw new IOException(path + " exists, and is not a socket");
     }
     Files.deleteIfExists(path);
-    DescriptorSocket socket = open(Type.PACKETS, "bind", path.toString());
+    DescriptorSocket socket = open(Type.PACKETS, LibC.BIND, path.toString());
     try {
       Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-------"));
-      int _ = SystemCalls.call("listen", socket.descriptor, BACKLOG);
+      LibC.LISTEN.call(socket.descriptor, BACKLOG);
       return socket;
     } catch (IOException | FsException e) {
       socket.close();
@@ -116,23 +116,21 @@ public final class DescriptorSocket implements AutoCloseable {
     }
   }
 
-  private static DescriptorSocket open(Type type, String function, String path) {
+  private static DescriptorSocket open(Type type, LibC function, String path) {
     byte[] name = LibC.bytes(path);
-    if (name.length > AdminSocket.PATH_BYTES_MAX) {
+    if (name.length > PATH_BYTES_MAX) {
       throw new FsException(
-          Errno.ENAMETOOLONG,
-          "the socket path " + path + " has over " + AdminSocket.PATH_BYTES_MAX + " bytes");
+          Errno.ENAMETOOLONG, "the socket path " + path + " has over " + PATH_BYTES_MAX + " bytes");
     }
     if (path.startsWith("@")) {
       name[0] = 0;
     }
-    DescriptorSocket socket =
-        new DescriptorSocket(SystemCalls.call("socket", AF_UNIX, type.flags, 0));
+    DescriptorSocket socket = new DescriptorSocket(LibC.SOCKET.call(AF_UNIX, type.flags, 0));
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment address = arena.allocate((long) Short.BYTES + name.length, Short.BYTES);
       address.set(JAVA_SHORT, 0, AF_UNIX);
       address.asSlice(Short.BYTES).copyFrom(MemorySegment.ofArray(name));
-      int _ = SystemCalls.call(function, socket.descriptor, address, address.byteSize());
+      function.call(socket.descriptor, address, address.byteSize());
       return socket;
     } catch (FsException e) {
       socket.close();
@@ -147,21 +145,18 @@ public final class DescriptorSocket implements AutoCloseable {
 
   /** Waits for a connection; EINVAL after {@link #shutDown}. */
   public DescriptorSocket accept() {
-    return new DescriptorSocket(
-        SystemCalls.restarting(() -> SystemCalls.call("accept4", descriptor, 0, 0, SOCK_CLOEXEC)));
+    return new DescriptorSocket(LibC.ACCEPT4.callRestarting(descriptor, 0, 0, O_CLOEXEC));
   }
 
   public Peer peer() {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment credentials = arena.allocate(JAVA_INT, 3);
-      int _ =
-          SystemCalls.call(
-              "getsockopt",
-              descriptor,
-              SOL_SOCKET,
-              SO_PEERCRED,
-              credentials,
-              arena.allocateFrom(JAVA_INT, (int) credentials.byteSize()));
+      LibC.GETSOCKOPT.call(
+          descriptor,
+          SOL_SOCKET,
+          SO_PEERCRED,
+          credentials,
+          arena.allocateFrom(JAVA_INT, (int) credentials.byteSize()));
       return new Peer(credentials.getAtIndex(JAVA_INT, 0), credentials.getAtIndex(JAVA_INT, 1));
     }
   }
@@ -183,15 +178,13 @@ public final class DescriptorSocket implements AutoCloseable {
         descriptors.forEach(fields::putInt);
       }
       MemorySegment message = message(arena, arena.allocateFrom(JAVA_BYTE, bytes), control);
-      int _ =
-          SystemCalls.restarting(
-              () -> SystemCalls.call("sendmsg", descriptor, message, MSG_NOSIGNAL));
+      LibC.SENDMSG.callRestarting(descriptor, message, MSG_NOSIGNAL);
     }
   }
 
   /** Whether {@link #receive} would return at once; waits for that up to the limit. */
   public boolean isReadable(Duration limit) {
-    return SystemCalls.poll(descriptor, POLLIN, limit) != 0;
+    return FileDescriptors.poll(descriptor, FileDescriptors.POLLIN, limit) != 0;
   }
 
   /** Waits for a message, or for the end of the connection. */
@@ -200,9 +193,7 @@ public final class DescriptorSocket implements AutoCloseable {
       MemorySegment data = arena.allocate(BYTES_MAX);
       MemorySegment control = control(arena);
       MemorySegment message = message(arena, data, control);
-      int count =
-          SystemCalls.restarting(
-              () -> SystemCalls.call("recvmsg", descriptor, message, MSG_CMSG_CLOEXEC));
+      int count = LibC.RECVMSG.callRestarting(descriptor, message, MSG_CMSG_CLOEXEC);
       List<Integer> descriptors = new ArrayList<>();
       for (long at = CONTROL_HEADER_BYTES; at < control.get(JAVA_LONG, 0); at += Integer.BYTES) {
         descriptors.add(control.get(JAVA_INT, at));
@@ -225,14 +216,14 @@ public final class DescriptorSocket implements AutoCloseable {
   /** Ends another thread's {@link #accept} or {@link #receive}. */
   public void shutDown() {
     if (!closed.get()) {
-      int _ = SystemCalls.call("shutdown", descriptor, SHUT_RDWR);
+      LibC.SHUTDOWN.call(descriptor, SHUT_RDWR);
     }
   }
 
   @Override
   public void close() {
     if (closed.compareAndSet(false, true)) {
-      SystemCalls.close(descriptor);
+      FileDescriptors.close(descriptor);
     }
   }
 }
