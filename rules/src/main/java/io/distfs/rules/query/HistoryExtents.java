@@ -76,11 +76,6 @@ public final class HistoryExtents implements ExtentTable {
     return live.referenced(block);
   }
 
-  @Override
-  public boolean supportsPacks() {
-    return live.supportsPacks();
-  }
-
   /** The key of the history row with exactly this extent of a file in a snapshot; null if none. */
   public static byte @Nullable [] find(MetaReader reader, InodeId virtual, Extent extent) {
     SnapshotRecord snapshot = SnapshotTable.inSlot(reader, SnapshotIds.slot(virtual));

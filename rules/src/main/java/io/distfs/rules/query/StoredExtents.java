@@ -7,7 +7,6 @@ import io.distfs.rules.row.ExtentTable;
 import io.distfs.rules.row.FileRange;
 import io.distfs.rules.row.Inode;
 import io.distfs.rules.row.Keys;
-import io.distfs.rules.row.Level;
 import io.distfs.rules.row.MetaReader;
 import io.distfs.rules.row.Records;
 import io.distfs.rules.row.ReferenceTable;
@@ -98,11 +97,6 @@ public final class StoredExtents implements ExtentTable {
   @Override
   public ExtentTable withHistory() {
     return new HistoryExtents(this, records.reader(), check);
-  }
-
-  @Override
-  public boolean supportsPacks() {
-    return records.level() >= Level.RESILIENCE;
   }
 
   /** Every block that exists has a lower ID. */

@@ -18,11 +18,6 @@ public interface ExtentTable {
     return this;
   }
 
-  /** Whether the feature level allows packs. */
-  default boolean supportsPacks() {
-    return false;
-  }
-
   /** The row of a block that an extent of this table references. */
   Referenced referenced(BlockId block);
 

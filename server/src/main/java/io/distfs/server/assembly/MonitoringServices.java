@@ -6,6 +6,7 @@ import io.distfs.server.cluster.DiskWatch;
 import io.distfs.server.damage.MetadataDamage;
 import io.distfs.server.dashboard.Dashboard;
 import io.distfs.server.dashboard.History;
+import io.distfs.server.disk.BlockSpace;
 import io.distfs.server.disk.DiskArray;
 import io.distfs.server.metadata.LeaderFigures;
 import io.distfs.server.monitor.ClusterMetrics;
@@ -36,6 +37,7 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -121,8 +123,10 @@ public final class MonitoringServices {
     metrics.gauge("raft_is_leader", "1 on the leader.", () -> leads.getAsBoolean() ? 1 : 0);
   }
 
-  boolean isAnyMetadataDiskLow() {
-    return metadataDisk().isLow() || health.isMetadataDiskLow();
+  boolean isAnyMetadataDiskShort() {
+    Predicate<MetadataDisk> isShort =
+        disk -> DiskWatch.isShort(disk.freeBytes(), BlockSpace.reserveBytes(disk.totalBytes()));
+    return isShort.test(metadataDisk()) || health.hasMetadataDisk(isShort);
   }
 
   private Vitals ownVitals() {

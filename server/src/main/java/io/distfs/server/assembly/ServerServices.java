@@ -193,7 +193,7 @@ final class ServerServices {
 
     MonitoringServices monitoring =
         new MonitoringServices(core, parts.blocks(), cluster, metadata, upkeep::isScrubOverdue);
-    upkeep.pauseIndexingWhile(monitoring::isAnyMetadataDiskLow);
+    upkeep.pauseIndexingWhile(monitoring::isAnyMetadataDiskShort);
     monitoring.schedule(closing);
     core.maintenance().addActivities(tasks::activities);
     closing.add("tasks", tasks::stop); // before any of the lanes is closed

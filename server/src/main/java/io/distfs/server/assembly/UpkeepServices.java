@@ -63,7 +63,7 @@ final class UpkeepServices {
   private final TierServices tiers;
   private final StoreServices stores;
   private final LongAdder compactedBytes = new LongAdder();
-  private volatile BooleanSupplier isMetadataDiskLow = () -> false;
+  private volatile BooleanSupplier isMetadataDiskShort = () -> false;
 
   UpkeepServices(
       ServerCore core,
@@ -90,7 +90,8 @@ final class UpkeepServices {
     state.onDataEvent(compactor::note);
     indexer =
         new ReferenceIndexer(
-            context, () -> isMetadataDiskLow.getAsBoolean() || metadata.space().isMetadataScarce());
+            context,
+            () -> isMetadataDiskShort.getAsBoolean() || metadata.space().isMetadataScarce());
     compactor.surveyWhile(indexer.isSpaceLow());
     metadata.space().holdOverwritesWhile(compactor::makeRoom);
     scrubber =
@@ -109,6 +110,7 @@ final class UpkeepServices {
     MaintenanceService maintenance = core.maintenance();
     maintenance.register(Operation.COMPACT, compactor::start);
     maintenance.register(Operation.SCRUB, scrubs::start);
+    maintenance.addActivities(indexer::activities);
     maintenance.addActivities(compactor::activities);
     maintenance.addActivities(() -> usageCount(state));
     schedules =
@@ -125,8 +127,8 @@ final class UpkeepServices {
     return stores;
   }
 
-  void pauseIndexingWhile(BooleanSupplier isLow) {
-    isMetadataDiskLow = isLow;
+  void pauseIndexingWhile(BooleanSupplier isShort) {
+    isMetadataDiskShort = isShort;
   }
 
   boolean isScrubOverdue() {
@@ -148,7 +150,9 @@ final class UpkeepServices {
             TaskSpec.onLeader("compact-busy", COMPACT_PERIOD).dormantWhenIdle().withOwnStatus(),
             compactor::compactBusyFiles);
     TaskLane survey = closing.add("compaction survey", core.tasks().lane("distfs-compact-survey"));
-    survey.start(TaskSpec.onLeader("index-references", LOOK_PERIOD).dormantWhenIdle(), indexer);
+    survey.start(
+        TaskSpec.onLeader(ReferenceIndexer.NAME, LOOK_PERIOD).dormantWhenIdle().withOwnStatus(),
+        indexer);
     survey.start(TaskSpec.onLeader("compact", LOOK_PERIOD).withOwnStatus(), compactor);
     // A deposed leader has to fail the commands that are queued.
     closing

@@ -92,6 +92,14 @@ public final class DiskWatch {
         free, total, total > 0 && free < lowBytes(total, reserveBytes, holdsBlocks));
   }
 
+  /**
+   * Whether what is free has to be kept for clients. A disk without blocks is {@linkplain #status
+   * low} much earlier, and may stay so for months.
+   */
+  public static boolean isShort(long freeBytes, long reserveBytes) {
+    return freeBytes < reserveBytes / SNAPSHOT_SHARE;
+  }
+
   static long lowBytes(long totalBytes, long reserveBytes, boolean holdsBlocks) {
     return holdsBlocks
         ? reserveBytes / SNAPSHOT_SHARE
@@ -126,7 +134,7 @@ public final class DiskWatch {
   public void makeRoom() {
     long free = freeBytes();
     room.tidyWithin(free);
-    if (free >= reserveBytes / SNAPSHOT_SHARE) {
+    if (!isShort(free, reserveBytes)) {
       calls = 0;
       return;
     }

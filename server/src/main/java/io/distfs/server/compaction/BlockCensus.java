@@ -44,12 +44,6 @@ final class BlockCensus {
     return end;
   }
 
-  /** No extents for a block that is not counted. */
-  Usage of(BlockId block) {
-    int slot = slot(block.value());
-    return new Usage(block, bytes[slot], extents[slot]);
-  }
-
   void forEach(Consumer<Usage> visitor) {
     for (int slot = 0; slot < blocks.length; slot++) {
       if (extents[slot] > 0) {

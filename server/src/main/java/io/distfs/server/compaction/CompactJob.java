@@ -2,6 +2,7 @@ package io.distfs.server.compaction;
 
 import io.distfs.rules.row.ExtentTable;
 import io.distfs.rules.row.FileRange;
+import io.distfs.rules.row.ReferenceTable;
 import io.distfs.server.leader.JobQueue;
 import io.distfs.server.leader.JobRetry;
 import io.distfs.server.leader.LeaderContext;
@@ -12,30 +13,27 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.maintenance.JobProgress;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongConsumer;
 
 /** The work of one {@code distfs compact}. One thread runs it; any polls it. */
 final class CompactJob implements JobQueue.Work {
   private final LeaderContext context;
   private final Repacker repacker;
   private final ExtentTable.Inodes inodes;
-  private final LongConsumer reclaimable;
+
   private final long freedBefore;
   private volatile CompactionPass pass;
   private volatile String phase = "scanning extents";
   private volatile long extentsBefore;
   private volatile long extentsAfter;
 
-  /** A job for all files tells the listener how many bytes stay reclaimable. */
-  CompactJob(
-      LeaderContext context,
-      Repacker repacker,
-      ExtentTable.Inodes inodes,
-      LongConsumer reclaimable) {
+  /** Why extents were not merged. */
+  private String obstacle = "";
+
+  CompactJob(LeaderContext context, Repacker repacker, ExtentTable.Inodes inodes) {
     this.context = context;
     this.repacker = repacker;
     this.inodes = inodes;
-    this.reclaimable = reclaimable;
+
     this.freedBefore = repacker.freedBytes();
     this.pass = new CompactionPass(context, repacker, false);
   }
@@ -56,16 +54,14 @@ final class CompactJob implements JobQueue.Work {
     extentsAfter = countExtents();
     phase = "waiting for the servers to delete the old blocks";
     context.awaitDeletions();
-    if (inodes.equals(ExtentTable.Inodes.ALL)) {
-      reclaimable.accept(pass.reclaimableBytes());
-    }
+
     pass.requireComplete();
     return "%s freed, %d extents before, %d after%s"
         .formatted(
             ByteSize.about(bytesFreed()),
             extentsBefore,
             extentsAfter,
-            defragmented ? "" : "; too little space is free to defragment");
+            defragmented ? "" : "; " + obstacle);
   }
 
   private boolean compactPatiently() {
@@ -101,6 +97,11 @@ final class CompactJob implements JobQueue.Work {
   }
 
   private boolean defragment() {
+    if (!context.read(ReferenceTable::isComplete)) {
+      obstacle = "defragmentation waits for the reference index";
+      return false;
+    }
+    obstacle = "too little space is free to defragment";
     phase = "merging extents";
     FileRange range =
         inodes.equals(ExtentTable.Inodes.ALL)

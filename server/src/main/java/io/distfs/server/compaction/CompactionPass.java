@@ -7,7 +7,6 @@ import io.distfs.rules.row.ExtentTable;
 import io.distfs.rules.row.FileRange;
 import io.distfs.rules.row.MetaReader;
 import io.distfs.rules.row.ReferenceTable;
-import io.distfs.rules.row.SparseTotals;
 import io.distfs.server.leader.LeaderContext;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -92,18 +91,13 @@ final class CompactionPass {
     }
   }
 
-  /** Measures what an eager pass over all files would free. */
-  long reclaimableBytes() {
-    return emptySparse(ExtentTable.Inodes.ALL, 0);
-  }
-
-  /** Empties the blocks with less than that share live. Returns the bytes that were reclaimable. */
-  long emptySparse(ExtentTable.Inodes inodes, int percent) {
+  /** Empties the blocks with less than that share live. */
+  void emptySparse(ExtentTable.Inodes inodes, int percent) {
     long limit = scan(StoredExtents::blockLimit); // or writers could keep the pass going for ever
     if (inodes.equals(ExtentTable.Inodes.ALL) && read(ReferenceTable::isComplete)) {
-      return emptyQueued(new SparseQueue(percent, limit));
+      emptyQueued(new SparseQueue(percent, limit));
+      return;
     }
-    long reclaimable = 0;
     for (long next = 0; next < limit; ) {
       long from = next;
       long before = blocksWritten;
@@ -111,22 +105,20 @@ final class CompactionPass {
           scan(table -> SparsePlanner.plan(table.withHistory(), inodes, from, limit, percent));
       empty(plan.blocks(), plan.liveBytes());
       if (!plan.partial() || blocksWritten == before) {
-        reclaimable += plan.reclaimableBytes();
+
         next = plan.end();
       }
     }
     bytesLeft = 0;
-    return reclaimable;
   }
 
-  private long emptyQueued(SparseQueue queue) {
-    long reclaimable = read(SparseTotals::read).gainBytes();
+  private void emptyQueued(SparseQueue queue) {
+
     while (queue.hasNext()) {
       SparseQueue.Page page = read(queue::next);
       empty(page.blocks(), page.liveBytes());
     }
     bytesLeft = 0;
-    return reclaimable;
   }
 
   /**

@@ -2,7 +2,6 @@ package io.distfs.server.compaction;
 
 import io.distfs.rules.apply.DataEvent;
 import io.distfs.rules.row.ExtentTable;
-import io.distfs.rules.row.Level;
 import io.distfs.rules.row.ReferenceTable;
 import io.distfs.rules.row.SparseTotals;
 import io.distfs.server.leader.Capacity;
@@ -75,7 +74,7 @@ public final class Compactor implements Task {
   private final AtomicBoolean hasRefusal = new AtomicBoolean();
   private final JobQueue jobs;
   private final Set<CompactionPass> running = ConcurrentHashMap.newKeySet();
-  private volatile Measurement reclaimable = new Measurement(-1, -1);
+
   private volatile @Nullable String obstacle;
   private volatile long secondsLeft = -1;
   private volatile BooleanSupplier isIndexerPaused = () -> false;
@@ -86,8 +85,6 @@ public final class Compactor implements Task {
   private final RetrySet<InodeId> stuck = new RetrySet<>("inode", Scheduler.current()::nanos);
   private long changesSeen;
   private Optional<SparseTotals> queueSeen = Optional.empty();
-
-  private record Measurement(long term, long bytes) {}
 
   /**
    * A compactor that works while this server leads.
@@ -152,14 +149,11 @@ public final class Compactor implements Task {
   }
 
   /**
-   * What {@code distfs compact} would free at least. Without the {@link ReferenceTable} that is as
-   * of the last survey, and -1 before the first.
+   * What {@code distfs compact} would free at least; -1 until the {@link ReferenceTable} is
+   * complete.
    */
   public long reclaimableBytes() {
-    Measurement last = reclaimable;
-    return queueTotals()
-        .map(SparseTotals::gainBytes)
-        .orElse(last.term() == context.raft().term() ? last.bytes() : -1);
+    return queueTotals().map(SparseTotals::gainBytes).orElse(-1L);
   }
 
   /** Empty until the queue of sparse blocks is valid. */
@@ -177,8 +171,7 @@ public final class Compactor implements Task {
         new CompactJob(
             context,
             repacker,
-            inode == 0 ? ExtentTable.Inodes.ALL : ExtentTable.Inodes.of(new InodeId(inode)),
-            bytes -> reclaimable = new Measurement(context.raft().term(), bytes)));
+            inode == 0 ? ExtentTable.Inodes.ALL : ExtentTable.Inodes.of(new InodeId(inode))));
   }
 
   /** The line for {@code distfs status}, if there is work. */
@@ -266,11 +259,10 @@ public final class Compactor implements Task {
       changes.incrementAndGet();
     }
     boolean isWalking = queue.isPresent() && defragmenter.stepWalk();
-    // A scan of all extents would hold up the indexer, which shares the lane and makes it needless.
-    if (queue.isPresent()
-        || context.state().level() < Level.SCALE
-        || context.capacity().isLow()
-        || isIndexerPaused.getAsBoolean()) {
+    // Without the queue a survey scans all extents, and holds up the indexer, which shares the
+    // lane.
+    // That pays only if space is short: the indexer may need what the scan frees.
+    if (queue.isPresent() || context.capacity().isLow() || isIndexerPaused.getAsBoolean()) {
       survey();
     }
     return Step.of(isWalking);
@@ -325,15 +317,8 @@ public final class Compactor implements Task {
   }
 
   private void surveyAll(CompactionPass pass, SurveySchedule.Situation situation) {
-    long freedBefore = repacker.freedBytes();
-    long found = pass.emptySparse(ExtentTable.Inodes.ALL, percent(situation.low()));
-    reclaimable =
-        new Measurement(
-            situation.term(), Math.max(0, found - (repacker.freedBytes() - freedBefore)));
-    if (!situation.low()) {
-      if (queueSeen.isEmpty()) {
-        defragmenter.suspectAll();
-      }
+    pass.emptySparse(ExtentTable.Inodes.ALL, percent(situation.low()));
+    if (!situation.low() && queueSeen.isPresent()) {
       defragmenter.run(pass, this::noteFailure);
     }
   }

@@ -94,11 +94,6 @@ final class Defragmenter {
     return true;
   }
 
-  /** Has the next {@link #run} look at all files, where there are no events. */
-  void suspectAll() {
-    add(FileRange.ALL, Duration.ZERO);
-  }
-
   /** Rewrites the windows that are due. Those that fail or have to wait stay queued. */
   void run(CompactionPass pass, BiConsumer<InodeId, FsException> onFailure) {
     Queue<FileRange> due = new ArrayDeque<>(suspects.take(clock.nanos()));

@@ -1,7 +1,6 @@
 package io.distfs.server.compaction;
 
 import io.distfs.rules.query.BlockOwners;
-import io.distfs.rules.query.StoredExtents;
 import io.distfs.rules.row.ExtentTable;
 import io.distfs.rules.row.FileRange;
 import io.distfs.rules.row.MetaReader;
@@ -62,12 +61,7 @@ final class FragmentPlanner {
    * The next windows of a file from an offset on, as many as a plan holds. Extents in blocks that
    * are shared with clones are left out: rewriting them would duplicate their data.
    */
-  static List<List<Extent>> windows(ExtentTable table, InodeId inode, long from, int threshold) {
-    BlockCensus census = BlockCensus.take(table, ExtentTable.Inodes.of(inode), 0, Long.MAX_VALUE);
-    return windows(table, inode, from, threshold, block -> isExclusive(table, census.of(block)));
-  }
-
-  private static List<List<Extent>> windows(
+  static List<List<Extent>> windows(
       ExtentTable table, InodeId inode, long from, int threshold, Predicate<BlockId> isExclusive) {
     List<List<Extent>> windows = new ArrayList<>();
     AtomicInteger extents = new AtomicInteger();
@@ -99,17 +93,11 @@ final class FragmentPlanner {
     return new Found<>(files(page, ExtentTable.Inodes.ALL, threshold), page.rest());
   }
 
-  /** The next windows in a range of one file. Without the index this reads the whole file. */
+  /** The next windows in a range of one file. Needs a complete {@link ReferenceTable}. */
   static Found<List<List<Extent>>> nextWindows(MetaReader reader, FileRange range, int threshold) {
     InodeId inode = new InodeId(range.from().inode());
     long from = range.from().offset();
-    if (!ReferenceTable.isComplete(reader)) {
-      List<List<Extent>> windows = windows(new StoredExtents(reader), inode, from, threshold);
-      long end = range.to().offset();
-      return new Found<>(
-          windows,
-          FileRange.of(inode, windows.isEmpty() ? end : windows.getLast().getLast().end(), end));
-    }
+
     ExtentPage page = ExtentPage.read(reader, range);
     BlockOwners owners = new BlockOwners(reader);
     Map<BlockId, Boolean> known = new HashMap<>();
@@ -127,13 +115,6 @@ final class FragmentPlanner {
 
   static long bytes(List<Extent> extents) {
     return extents.stream().mapToLong(Extent::length).sum();
-  }
-
-  private static boolean isExclusive(ExtentTable table, BlockCensus.Usage usage) {
-    ExtentTable.Referenced row = table.referenced(usage.block());
-    return !row.keepsLayout()
-        && row.references() == usage.extents()
-        && usage.bytes() <= row.length();
   }
 
   private void scan(ExtentTable table, ExtentTable.Inodes inodes) {

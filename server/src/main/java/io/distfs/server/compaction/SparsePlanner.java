@@ -47,7 +47,7 @@ final class SparsePlanner {
   private final PriorityQueue<Candidate> best = new PriorityQueue<>(EMPTIEST_FIRST.reversed());
   private long extents;
   private long liveBytes;
-  private long reclaimableBytes;
+
   private boolean partial;
 
   private record Candidate(BlockCensus.Usage usage, ExtentTable.Referenced row) {}
@@ -59,14 +59,8 @@ final class SparsePlanner {
    * @param end the first block ID that was not looked at
    * @param partial whether more blocks below {@code end} qualify than a plan holds
    * @param liveBytes to copy for all that qualify
-   * @param reclaimableBytes what {@link #EAGER_PERCENT} would free
    */
-  record Plan(
-      List<List<OwnedExtent>> blocks,
-      long end,
-      boolean partial,
-      long liveBytes,
-      long reclaimableBytes) {}
+  record Plan(List<List<OwnedExtent>> blocks, long end, boolean partial, long liveBytes) {}
 
   private SparsePlanner(ExtentTable table, int percent) {
     this.table = table;
@@ -79,7 +73,7 @@ final class SparsePlanner {
     long end = planner.choose(BlockCensus.take(table, inodes, from, to));
     List<List<OwnedExtent>> blocks =
         planner.best.isEmpty() ? List.of() : planner.collectOwners(inodes);
-    return new Plan(blocks, end, planner.partial, planner.liveBytes, planner.reclaimableBytes);
+    return new Plan(blocks, end, planner.partial, planner.liveBytes);
   }
 
   private long choose(BlockCensus census) {
@@ -88,26 +82,24 @@ final class SparsePlanner {
   }
 
   private void consider(BlockCensus.Usage usage) {
-    int counted = Math.max(percent, EAGER_PERCENT);
-    if (!isBelow(usage, Extent.BLOCK_BYTES_MAX, counted) || usage.extents() > EXTENTS_MAX) {
+
+    if (!isBelow(usage, Extent.BLOCK_BYTES_MAX, percent) || usage.extents() > EXTENTS_MAX) {
       return;
     }
     ExtentTable.Referenced row = table.referenced(usage.block());
     long gain = allocated(row.storedLength()) - allocated(row.stored(usage.bytes()));
     if (row.references() != usage.extents()
         || gain <= 0
-        || !isBelow(usage, row.length(), counted)) {
+        || !isBelow(usage, row.length(), percent)) {
       return;
     }
-    reclaimableBytes += gain;
-    if (isBelow(usage, row.length(), percent)) {
-      liveBytes += usage.bytes();
-      extents += usage.extents();
-      best.add(new Candidate(usage, row));
-      while (extents > EXTENTS_MAX || best.size() > BLOCKS_MAX) {
-        extents -= best.remove().usage().extents();
-        partial = true;
-      }
+
+    liveBytes += usage.bytes();
+    extents += usage.extents();
+    best.add(new Candidate(usage, row));
+    while (extents > EXTENTS_MAX || best.size() > BLOCKS_MAX) {
+      extents -= best.remove().usage().extents();
+      partial = true;
     }
   }
 
@@ -122,14 +114,10 @@ final class SparsePlanner {
             ofBlock.add(new OwnedExtent(inode, extent));
           }
         });
-    List<List<OwnedExtent>> blocks = new ArrayList<>();
-    for (Candidate candidate : best.stream().sorted(EMPTIEST_FIRST).toList()) {
-      List<OwnedExtent> ofBlock = Objects.requireNonNull(owners.get(candidate.usage().block()));
-      if (table.supportsPacks() || gainsWithoutPack(ofBlock, candidate.row())) {
-        blocks.add(ofBlock);
-      }
-    }
-    return blocks;
+    return best.stream()
+        .sorted(EMPTIEST_FIRST)
+        .map(candidate -> Objects.requireNonNull(owners.get(candidate.usage().block())))
+        .toList();
   }
 
   /** Whether only a pack can take the data of a block: it is of several files, or in tiny parts. */

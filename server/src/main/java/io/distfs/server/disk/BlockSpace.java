@@ -69,7 +69,8 @@ public final class BlockSpace {
     return reserveBytes(deviceBytes(filesystem));
   }
 
-  private static long reserveBytes(long device) {
+  /** The same for a filesystem of that size. */
+  public static long reserveBytes(long device) {
     return Math.min(RESERVE_BYTES_MAX, device / RESERVE_SHARE);
   }
 

@@ -12,6 +12,7 @@ import io.distfs.shared.health.Health;
 import io.distfs.shared.health.HealthCode;
 import io.distfs.shared.health.HealthReport;
 import io.distfs.shared.health.Liveness;
+import io.distfs.shared.health.MetadataDisk;
 import io.distfs.shared.health.Observations;
 import io.distfs.shared.health.OperationTimes;
 import io.distfs.shared.health.ServerNames;
@@ -41,6 +42,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -229,13 +231,13 @@ public final class HealthMonitor {
     return Duration.ofNanos(now - repairBusyNanos);
   }
 
-  /** Whether any server's metadata disk was low on space in the last round. */
-  public boolean isMetadataDiskLow() {
+  /** Whether any server's metadata disk met a condition in the last round. */
+  public boolean hasMetadataDisk(Predicate<MetadataDisk> condition) {
     Sample sample = last;
     return sample != null
         && sample.observed().servers().stream()
             .map(polled -> polled.vitals().metadataDisk())
-            .anyMatch(disk -> disk != null && disk.isLow());
+            .anyMatch(disk -> disk != null && condition.test(disk));
   }
 
   /** A line for each disk that was not ok in the last round. */

@@ -5,10 +5,12 @@ import io.distfs.rules.plan.FileWalk;
 import io.distfs.rules.row.FileRange;
 import io.distfs.server.compaction.OwnedExtent;
 import io.distfs.shared.cache.LruMap;
+import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.fs.StorageClass;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.SnapshotIds;
+import io.distfs.shared.message.Mutation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,11 +25,26 @@ final class IndexedBlocks {
   /** About 6 MiB of the heap. */
   private static final int REMEMBERED_MAX = 65_536;
 
+  /**
+   * A block below both limits is packed. A full pack exceeds one of them, so packing comes to an
+   * end.
+   */
+  private static final int SMALL_BYTES = 1 << 20;
+
+  private static final int SMALL_REFERENCES = Mutation.Pack.RANGES_MAX / 4;
+
   private final Selection selection;
   private final ObjLongConsumer<FileRange> postpone;
 
   /** Shared blocks that were looked at, so that the next file of a pack does not repeat that. */
   private final Map<BlockId, Finding> findings = new LruMap<>(REMEMBERED_MAX, LruMap.Use.ACCESS);
+
+  /**
+   * What all files of a block want.
+   *
+   * @param owners all its extents if it is small; else none
+   */
+  record Decision(BlockInfo block, Verdict verdict, List<OwnedExtent> owners) {}
 
   private enum Finding {
     DECIDED,
@@ -42,7 +59,7 @@ final class IndexedBlocks {
   }
 
   /** Null if the block stays as it is for now, or was decided before. */
-  SharedBlocks.@Nullable Complete decide(
+  @Nullable Decision decide(
       BlockFiles files, FileWalk.File file, Extent extent, FileWalk.Target target) {
     StorageClass present = target.block().location().storageClass();
     StorageClass wish = Verdict.wish(file, present);
@@ -69,7 +86,16 @@ final class IndexedBlocks {
   }
 
   private static boolean packs(FileWalk.File file, FileWalk.Target target) {
-    return file.policy().packs() && SharedBlocks.isSmall(target);
+    return file.policy().packs() && isSmall(target);
+  }
+
+  /** Packing would take a chunk out of the index of deduplication. */
+  private static boolean isSmall(FileWalk.Target target) {
+    BlockInfo block = target.block();
+    return block.logicalLength() < SMALL_BYTES
+        && target.references() <= SMALL_REFERENCES
+        && !block.encoding().dedup()
+        && !block.location().isMoved();
   }
 
   /** The wishes of the files of one block. */
@@ -99,7 +125,7 @@ final class IndexedBlocks {
         return false;
       }
       verdict.add(file, selection);
-      if (SharedBlocks.isSmall(target)) {
+      if (isSmall(target)) {
         owners.add(new OwnedExtent(file.inode(), extent));
       }
       if (selection.isCold(file)) {
@@ -111,8 +137,8 @@ final class IndexedBlocks {
       return !canHold;
     }
 
-    SharedBlocks.Complete result() {
-      return new SharedBlocks.Complete(target.block(), verdict, owners);
+    Decision result() {
+      return new Decision(target.block(), verdict, owners);
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.distfs.server.tier;
 
 import io.distfs.rules.plan.TreeFiles;
+import io.distfs.rules.row.FileRange;
 import io.distfs.rules.row.Limits;
 import io.distfs.rules.row.MetaReader;
 import io.distfs.rules.row.ReferenceTable;
@@ -41,6 +42,10 @@ final class MigrateJob implements JobQueue.Work {
 
   @Override
   public String run() {
+    phase = "waiting for the reference index; see 'distfs status'";
+    while (!context.cluster().read(ReferenceTable::isComplete)) {
+      context.cluster().pause();
+    }
     phase = "scanning files";
     List<AwaitedMount> _ = context.cluster().await(context.cluster().commands().flushMounts());
     Selection selection = measure();
@@ -74,17 +79,14 @@ final class MigrateJob implements JobQueue.Work {
   }
 
   private MigrationPlanner planner(Selection selection) {
-    return new MigrationPlanner(selection, context.cluster().read(this::scope), (_, _) -> {});
+    return new MigrationPlanner(selection, context.cluster().read(this::ranges), (_, _) -> {});
   }
 
-  private MigrationPlanner.Scope scope(MetaReader reader) {
-    if (!ReferenceTable.isComplete(reader)) {
-      return MigrationPlanner.Scope.UNINDEXED;
-    }
+  private List<FileRange> ranges(MetaReader reader) {
     DueRanges files = new DueRanges();
     return new TreeFiles(reader, files::add, context.cluster()::requireActive).list(top)
-        ? new MigrationPlanner.Scope(files.takeAll(), true)
-        : MigrationPlanner.Scope.ALL;
+        ? files.takeAll()
+        : List.of(FileRange.ALL);
   }
 
   /** Returns whether it has done anything. */
@@ -96,7 +98,7 @@ final class MigrateJob implements JobQueue.Work {
       long before = totals.achieved();
       MigrationPass pass = new MigrationPass(context, planner(selection), totals);
       while (pass.step()) {}
-      if (pass.isClean()) {
+      if (!pass.hasFoundWork()) {
         return before > atStart;
       }
       if (totals.achieved() > before) {

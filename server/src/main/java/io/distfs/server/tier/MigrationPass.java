@@ -122,11 +122,6 @@ final class MigrationPass {
     return hasFoundWork;
   }
 
-  /** Whether the pass has shown that all cold data is where it belongs. */
-  boolean isClean() {
-    return !hasFoundWork && !planner.isUnsettled();
-  }
-
   /** Why some data was skipped; null if none was. */
   @Nullable FsException obstacle() {
     return obstacle;

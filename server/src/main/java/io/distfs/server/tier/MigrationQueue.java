@@ -85,17 +85,12 @@ final class MigrationQueue {
     }
   }
 
-  /** Events may have been missed: a walk has to find their work, and any moves that fail. */
-  void catchUp() {
-    mustReadPolicies = true;
-    walk.requestSoon();
-  }
-
-  /** A new term begins, whose walk finds what has happened before. */
+  /** A new term begins. A walk has to find what has happened before, and any moves that fail. */
   void reset() {
     List<DataEvent> _ = takeEvents();
     List<FileRange> _ = ranges.takeAll();
-    catchUp();
+    mustReadPolicies = true;
+    walk.requestSoon();
   }
 
   /** Whether any data may have to be packed or moved. Until then events are dropped. */
@@ -118,12 +113,8 @@ final class MigrationQueue {
     return ranges.delay(nowSeconds);
   }
 
-  /** Removes what is due; null if no policy exists. Without the index that is everything. */
-  MigrationPlanner.@Nullable Scope take(long nowSeconds, boolean isIndexed) {
-    if (!isIndexed) {
-      reset();
-      return hasPolicies() ? MigrationPlanner.Scope.UNINDEXED : null;
-    }
+  /** Removes what is due; null if no policy exists. */
+  @Nullable List<FileRange> take(long nowSeconds) {
     List<DataEvent> taken = takeEvents();
     if (!hasPolicies()) {
       List<FileRange> _ = ranges.takeAll();
@@ -133,6 +124,6 @@ final class MigrationQueue {
         reader -> new EventRanges(reader, ranges::add, cluster::requireActive).resolve(taken))) {
       walk.requestSoon();
     }
-    return new MigrationPlanner.Scope(ranges.take(nowSeconds), true);
+    return ranges.take(nowSeconds);
   }
 }

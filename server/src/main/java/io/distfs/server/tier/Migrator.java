@@ -54,11 +54,12 @@ public final class Migrator implements Task {
   private final AtomicLong changes = new AtomicLong();
   private volatile @Nullable MigrationTotals working;
   private volatile @Nullable String obstacle;
-  private volatile boolean isIndexed;
+
   private volatile boolean isWalkPending;
 
   // Confined to the lane.
   private final SurveySchedule schedule = new SurveySchedule(RETRY_MIN, RETRY_MAX);
+  private boolean isIndexed;
   private @Nullable Queued queued;
   private @Nullable MigrationPass walking;
 
@@ -89,9 +90,7 @@ public final class Migrator implements Task {
           || command.mutation() instanceof Mutation.ReclaimDone
           || command.mutation() instanceof Mutation.SaveWalk)) {
         walk.noteChange();
-        if (!isIndexed) {
-          changes.incrementAndGet();
-        }
+
         return;
       }
     }
@@ -174,9 +173,12 @@ public final class Migrator implements Task {
   }
 
   private boolean stepBackground() {
-    if (!isIndexed && context.cluster().read(ReferenceTable::isComplete)) {
+    if (!isIndexed) {
+      if (!context.cluster().read(ReferenceTable::isComplete)) {
+        return false;
+      }
       isIndexed = true;
-      queue.catchUp(); // lower feature levels emit no events
+      queue.reset(); // without the index, changes of shared blocks emit no events
     }
     if (queued == null && (walking == null || walking.isBetweenPages())) {
       queued = beginQueued();
@@ -188,8 +190,8 @@ public final class Migrator implements Task {
       }
       endQueued(current);
     }
-    boolean hasMore = isIndexed && stepWalk();
-    isWalkPending = isIndexed && walk.isPending();
+    boolean hasMore = stepWalk();
+    isWalkPending = walk.isPending();
     return hasMore;
   }
 
@@ -203,14 +205,14 @@ public final class Migrator implements Task {
       return null;
     }
     unconfirmed.takeAll().forEach(range -> queue.postpone(range, 0));
-    MigrationPlanner.Scope scope = queue.take(context.now().seconds(), isIndexed);
+    List<FileRange> ranges = queue.take(context.now().seconds());
     long now = context.clock().nanos();
-    if (scope == null) {
+    if (ranges == null) {
       obstacle = null;
       schedule.ended(situation, now, now - began, OptionalLong.empty());
       return null;
     }
-    return new Queued(newPass(scope, queue::postpone), scope.ranges(), situation, now - began);
+    return new Queued(newPass(ranges, queue::postpone), ranges, situation, now - began);
   }
 
   private void endQueued(Queued ended) {
@@ -219,7 +221,7 @@ public final class Migrator implements Task {
     OptionalLong repeat =
         LongStream.concat(
                 queue.delaySeconds(context.now().seconds()).stream().map(TimeUnit.SECONDS::toNanos),
-                hasFailed || ended.pass.isClean()
+                hasFailed || !ended.pass.hasFoundWork()
                     ? LongStream.empty()
                     : LongStream.of(REPEAT_NANOS))
             .min();
@@ -261,7 +263,7 @@ public final class Migrator implements Task {
   private MigrationPass beginWalk(ByteString position) {
     MigrationPass pass =
         newPass(
-            MigrationPlanner.Scope.ALL,
+            List.of(FileRange.ALL),
             (range, seconds) -> {
               queue.postpone(range, seconds);
               changes.incrementAndGet();
@@ -270,10 +272,10 @@ public final class Migrator implements Task {
     return pass;
   }
 
-  private MigrationPass newPass(MigrationPlanner.Scope scope, ObjLongConsumer<FileRange> postpone) {
+  private MigrationPass newPass(List<FileRange> ranges, ObjLongConsumer<FileRange> postpone) {
     Selection all = new Selection(InodeId.ROOT, context.now(), null);
     return new MigrationPass(
-        context, new MigrationPlanner(all, scope, postpone), new MigrationTotals());
+        context, new MigrationPlanner(all, ranges, postpone), new MigrationTotals());
   }
 
   private boolean advance(MigrationPass pass) {

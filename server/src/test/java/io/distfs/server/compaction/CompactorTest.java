@@ -143,18 +143,9 @@ final class CompactorTest {
   }
 
   @Test
-  void blocksAreReclaimedBeforeAndAfterAnUpgrade() {
+  void blocksOfAnOldClusterAreReclaimedOnceTheIndexIsComplete() {
     try (WalkRig old = new WalkRig(directory.resolve("old"), Level.RESILIENCE)) {
       InodeId file = old.file(InodeId.ROOT, "file", 1500);
-      Compactor before = old.newCompactor();
-      old.system(new Mutation.TakeSnapshot(InodeId.ROOT, FileName.of("s")));
-      old.punch(file, PAGE, BLOCK - PAGE);
-      old.write(file, BLOCK, 512, 2 * PAGE, 2 * PAGE);
-      old.settle(before);
-      old.system(new Mutation.DeleteSnapshot(InodeId.ROOT, FileName.of("s")));
-      old.system(new Mutation.PurgeSnapshots());
-      old.settle(before);
-      assertThat(old.blocksOf(file)).hasSize(1500).first().matches(block -> block.length() == PAGE);
       old.punch(file, 1499L * BLOCK, BLOCK - PAGE);
 
       old.system(new Mutation.RaiseLevel(Level.SCALE));

@@ -60,12 +60,10 @@ class PlannersTest {
     assertThat(picked(ExtentTable.Inodes.ALL, SparsePlanner.LAZY_PERCENT)).containsExactly(4L, 3L);
     assertThat(picked(ExtentTable.Inodes.ALL, SparsePlanner.EAGER_PERCENT))
         .containsExactly(4L, 3L, 2L);
-    assertThat(SparsePlanner.plan(table, ExtentTable.Inodes.ALL, 0, 9, 0).reclaimableBytes())
-        .isEqualTo(200 * PAGE);
   }
 
   @Test
-  void sharedBlockIsEmptiedOnlyWithAllItsOwnersAndAtAGain() {
+  void sharedBlockIsEmptiedOnlyWithAllItsOwners() {
     for (InodeId inode : List.of(FILE, CLONE)) {
       add(inode, 0, 10, 1);
       add(inode, 100, 45, 2);
@@ -74,7 +72,7 @@ class PlannersTest {
       rows.add(new OwnedExtent(new InodeId(100 + tiny), new Extent(0, 1, new BlockId(3), 0)));
     }
     assertThat(picked(ExtentTable.Inodes.of(FILE), SparsePlanner.EAGER_PERCENT)).isEmpty();
-    assertThat(picked(ExtentTable.Inodes.ALL, SparsePlanner.EAGER_PERCENT)).containsExactly(1L);
+    assertThat(picked(ExtentTable.Inodes.ALL, SparsePlanner.EAGER_PERCENT)).containsExactly(3L, 1L);
   }
 
   @Test
@@ -82,12 +80,14 @@ class PlannersTest {
     IntStream.range(0, 10).forEach(i -> add(FILE, i, 1, 1));
     IntStream.range(0, 10).forEach(i -> add(FILE, 1024 + 2 * i, 1, 2));
     IntStream.range(0, 10).forEach(i -> add(FILE, 2048 + i, 1, 3));
-    add(CLONE, 0, 1, 3);
+
     assertThat(FragmentPlanner.files(table, ExtentTable.Inodes.ALL, FragmentPlanner.LAZY_EXTENTS))
         .isEmpty();
     assertThat(FragmentPlanner.files(table, ExtentTable.Inodes.ALL, FragmentPlanner.EAGER_EXTENTS))
         .containsOnlyKeys(FILE);
-    assertThat(FragmentPlanner.windows(table, FILE, 0, FragmentPlanner.EAGER_EXTENTS))
+    assertThat(
+            FragmentPlanner.windows(
+                table, FILE, 0, FragmentPlanner.EAGER_EXTENTS, block -> block.value() != 3))
         .containsExactly(rows.subList(0, 10).stream().map(OwnedExtent::extent).toList());
   }
 
@@ -108,7 +108,6 @@ class PlannersTest {
             .start();
     String output = new String(planner.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(planner.waitFor()).as(output).isZero();
-    assertThat(output.lines())
-        .contains("reclaimable " + (long) blocks * (Extent.BLOCK_BYTES_MAX - PAGE));
+    assertThat(output.lines()).contains("to copy " + (long) blocks * PAGE);
   }
 }

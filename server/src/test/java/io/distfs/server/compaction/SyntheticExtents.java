@@ -10,17 +10,17 @@ import java.util.function.BiConsumer;
 record SyntheticExtents(int blocks) implements ExtentTable {
   private static final long PRIME = 7919;
 
-  /** Plans over a table of the given size and prints what can be freed. */
+  /** Plans over a table of the given size and prints what has to be copied. */
   public static void main(String[] arguments) {
     ExtentTable table = new SyntheticExtents(Integer.parseInt(arguments[0]));
-    long reclaimable = 0;
+    long liveBytes = 0;
     for (long next = 0; next < Long.MAX_VALUE; ) {
       SparsePlanner.Plan plan =
           SparsePlanner.plan(table, Inodes.ALL, next, Long.MAX_VALUE, SparsePlanner.LAZY_PERCENT);
-      reclaimable += plan.reclaimableBytes();
+      liveBytes += plan.liveBytes();
       next = plan.end();
     }
-    System.out.println("reclaimable " + reclaimable);
+    System.out.println("to copy " + liveBytes);
   }
 
   @Override

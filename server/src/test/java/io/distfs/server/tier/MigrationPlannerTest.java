@@ -4,23 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.rules.plan.FileWalk;
 import io.distfs.rules.query.StoragePolicy;
-import io.distfs.shared.fs.BlockInfo;
-import io.distfs.shared.fs.Extent;
 import io.distfs.shared.fs.StorageClass;
 import io.distfs.shared.fs.Timestamp;
-import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
-import io.distfs.shared.id.ServerId;
 import io.distfs.shared.setting.Setting;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Which blocks move, and what finding them costs. */
+/** Which blocks move. */
 class MigrationPlannerTest {
   private static final StorageClass CODED = new StorageClass.Coded(2, 1);
   private static final long DAY = 86_400;
@@ -60,29 +53,5 @@ class MigrationPlannerTest {
     FileWalk.File kept = file(FileWalk.Role.SNAPSHOT, StorageClass.REPLICAS, 0);
     assertThat(next(CODED, kept)).isEqualTo(StorageClass.REPLICAS);
     assertThat(next(CODED, file(FileWalk.Role.LIVE, CODED, 0), kept)).isEqualTo(CODED);
-  }
-
-  @Test
-  void moreClonedBlocksThanFitInMemoryAreEachDecidedOnce() {
-    int count = SharedBlocks.ITEMS_MAX * 3 / 2;
-    FileWalk.File file = file(FileWalk.Role.LIVE, CODED, 0);
-    List<Integer> decided = new ArrayList<>();
-    for (OptionalLong from = OptionalLong.of(0); from.isPresent(); ) {
-      SharedBlocks blocks = new SharedBlocks(ALL, from.getAsLong());
-      int complete = 0;
-      for (int i = 0; i < 2 * count; i++) {
-        var block =
-            new BlockInfo(
-                new BlockId(1 + i % count), Extent.BLOCK_BYTES_MAX, 0, List.of(new ServerId(1)), 1);
-        complete +=
-            blocks.add(file, new Extent(0, 1, block.block(), 0), new FileWalk.Target(block, 2, 0))
-                    == null
-                ? 0
-                : 1;
-      }
-      decided.add(complete);
-      from = blocks.end();
-    }
-    assertThat(decided).containsExactly(SharedBlocks.ITEMS_MAX, count - SharedBlocks.ITEMS_MAX);
   }
 }

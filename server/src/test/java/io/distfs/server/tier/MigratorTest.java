@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.rules.apply.Scenario;
 import io.distfs.rules.query.StateFacts;
+import io.distfs.rules.row.FileRange;
 import io.distfs.rules.row.Level;
 import io.distfs.rules.row.Records;
 import io.distfs.server.compaction.ReferenceIndexer;
@@ -221,25 +222,29 @@ final class MigratorTest {
   }
 
   @Test
-  void smallFilesArePackedBeforeAndAfterAnUpgrade() {
+  void smallFilesOfAnOldClusterArePackedOnceTheIndexIsComplete() {
     rig.close();
     open("old", Level.RESILIENCE);
-    assertPacks("before");
-    rig.system(new Mutation.RaiseLevel(Level.SCALE));
-    assertPacks("during");
-    rig.round(new ReferenceIndexer(rig.context, () -> false));
-    rig.settle(migrator);
-    assertPacks("after");
-    assertThat(rig.problems()).isEmpty();
-  }
-
-  private void assertPacks(String name) {
-    InodeId inline = inlineFile(cold, name + "-inline", 10);
-    InodeId small = rig.file(cold, name, 0);
+    InodeId inline = inlineFile(cold, "inline", 10);
+    InodeId small = rig.file(cold, "small", 0);
     rig.write(small, 0, 1, PAGE, PAGE);
+    rig.system(new Mutation.RaiseLevel(Level.SCALE));
+    ReferenceIndexer indexer = new ReferenceIndexer(rig.context, () -> false);
+
+    rig.settle(migrator);
+    assertClass(small, StorageClass.REPLICAS);
+    assertThat(indexer.activities())
+        .singleElement()
+        .extracting(Activity::detail)
+        .asString()
+        .contains("storage classes", "wait");
+
+    rig.round(indexer);
     rig.settle(migrator);
     assertClass(small, CODED);
     assertThat(rig.blocksOf(inline)).isEqualTo(rig.blocksOf(small));
+    assertThat(indexer.activities()).isEmpty();
+    assertThat(rig.problems()).isEmpty();
   }
 
   private InodeId inlineFile(InodeId parent, String name, int bytes) {
@@ -256,7 +261,7 @@ final class MigratorTest {
   /** Ends within a day, so no walk helps. */
   @ParameterizedTest
   @MethodSource("seeds")
-  void eventsLeaveNothingThatAScanWithoutTheIndexFinds(long seed) {
+  void eventsLeaveNothingThatAWalkFinds(long seed) {
     RandomGenerator random = new SplittableRandom(seed);
     InodeId plain = rig.make(InodeId.ROOT, "plain", FileType.DIRECTORY);
     List<InodeId> directories = List.of(cold, plain, rig.make(plain, "inner", FileType.DIRECTORY));
@@ -271,9 +276,7 @@ final class MigratorTest {
       rig.settle(migrator);
       var scan =
           new MigrationPlanner(
-              new Selection(InodeId.ROOT, rig.now(), null),
-              MigrationPlanner.Scope.UNINDEXED,
-              (_, _) -> {});
+              new Selection(InodeId.ROOT, rig.now(), null), List.of(FileRange.ALL), (_, _) -> {});
       assertThat(rig.context.read(scan::next))
           .as("round %d", round)
           .isEqualTo(new MigrationPlanner.Page(List.of(), List.of(), true));
@@ -376,7 +379,7 @@ final class MigratorTest {
     walk.complete(Duration.ofHours(1).toNanos());
 
     set(InodeId.ROOT, Setting.CLASS, CODED.number());
-    assertThat(queue.take(rig.now().seconds(), true)).isNotNull();
+    assertThat(queue.take(rig.now().seconds())).isNotNull();
     rig.pass(Duration.ofMinutes(1));
 
     assertThat(walk.position()).isNotNull();
@@ -388,7 +391,6 @@ final class MigratorTest {
     rig = new WalkRig(directory.resolve("old"), Level.RESILIENCE);
     migrator = newMigrator();
     InodeId file = rig.file(InodeId.ROOT, "file", 1);
-    rig.round(migrator);
     set(InodeId.ROOT, Setting.CLASS_AFTER, 900);
     set(InodeId.ROOT, Setting.CLASS, CODED.number());
     rig.system(new Mutation.RaiseLevel(Level.SCALE));
