@@ -257,7 +257,7 @@ final class DataServiceFaultsIT {
   void releasedMountObeysQuotasAndFillsTheTrash() {
     sh(
         "mkdir old; '%s' old --servers %s --log-file $PWD/old.log"
-            .formatted(ReleasedBuild.V0_1_0.bin("distfs-mount"), cluster.addresses()));
+            .formatted(ReleasedBuild.V0_4_0.bin("distfs-mount"), cluster.addresses()));
     try {
       sh("mkdir old/mixed; : >old/mixed/a; distfs set $one/mixed quota=1MiB quota-files=1");
       String acknowledged =
@@ -266,8 +266,8 @@ final class DataServiceFaultsIT {
     perl -e 'open F, ">old/mixed/a"; $n++ while read(STDIN, $_, 1 << 17) and syswrite F, $_;
       print "$n writes, then $!"' <noise
     """);
-      assertThat(acknowledged).startsWith("8 writes, then Input/output error");
-      assertThat(sh("! mkdir old/mixed/b")).contains("Input/output error");
+      assertThat(acknowledged).startsWith("8 writes, then Disk quota exceeded");
+      assertThat(sh("! mkdir old/mixed/b")).contains("Disk quota exceeded");
       sh("cmp $one/mixed/a <(head -c 1M noise); rm old/mixed/a");
       eventually("mv old/.trash/*/mixed/a old/mixed");
       sh("cmp old/mixed/a <(head -c 1M noise)");

@@ -4,13 +4,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * A released version, built from this repository's history, for tests of mixed versions. The build
- * takes a minute, so it is kept in {@code target/released}, and its tests are tagged {@code full}.
+ * The previous release, built from this repository's history, for tests of mixed versions. The
+ * build takes a minute, so it is kept in {@code target/released}, and its tests are tagged {@code
+ * full}.
  */
 public enum ReleasedBuild {
-  V0_1_0("0a000d2a", 6),
-  V0_2_0("8b5a74b5", 14),
-  V0_3_0("ea7bda5f", 15),
   V0_4_0("40d6a3be", 16);
 
   private static final Duration BUILD_MAX = Duration.ofMinutes(30);

@@ -44,31 +44,6 @@ public final class TestCluster implements AutoCloseable {
     return start(folders(folder, count), CAPACITY, List.of(), ADMITS_RELEASED_MOUNTS);
   }
 
-  /** One server of an earlier version. */
-  public static TestCluster released(ReleasedBuild build, Path folder) {
-    TestCluster cluster =
-        of(
-            folders(folder, 1),
-            List.of(new HostPort("127.0.0.1", Ports.free(1).getFirst())),
-            CAPACITY,
-            List.of());
-    ServerProcess server = cluster.servers.getFirst();
-    server.install(build::bin);
-    Shell.ok(
-        List.of(
-            server.bin("distfs-server"),
-            "format",
-            "--config",
-            server.config().toString(),
-            "--servers",
-            server.address(),
-            "--id",
-            "1"));
-    server.start();
-    cluster.awaitLeader();
-    return cluster;
-  }
-
   /** As {@link #start(Path, int)}, where every other server has two disks. */
   public static TestCluster startWithDisks(Path folder, int count) {
     return start(

@@ -4,22 +4,31 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.distfs.integration.harness.Checkout;
+import io.distfs.integration.harness.LoopDevice;
 import io.distfs.integration.harness.MountProcesses;
+import io.distfs.integration.harness.ReleasedBuild;
+import io.distfs.integration.harness.ServerProcess;
 import io.distfs.integration.harness.Shell;
 import io.distfs.integration.harness.TestCluster;
 import io.distfs.integration.harness.TestHosts;
 import io.distfs.integration.harness.TestHosts.Host;
+import io.distfs.server.upgrade.CatchUp;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.message.FeatureLevel;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Clusters that earlier versions left when all their servers were killed under load, with unequal
@@ -32,44 +41,143 @@ class KilledClustersIT {
 
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
+  private static final String RAISING = "raising the feature level";
+  private static final String INDEX = "wait for the reference index";
+
   private final Path directory;
+  private final TestHosts hosts = TestHosts.make(1);
+  private final Host host = hosts.host(0);
+  private final TestCluster cluster;
 
   KilledClustersIT(@TempDir Path directory) {
     this.directory = directory;
+    cluster =
+        TestCluster.of(
+            Stream.of("server1", "server2", "server3").map(directory::resolve).toList(),
+            HostPort.parseAll(SERVERS),
+            TestCluster.CAPACITY,
+            host.command(List.of()));
   }
 
-  @ParameterizedTest
-  @CsvSource({"a313afd2, 0", "0a000d2a, 6", "8b5a74b5, 14", "ea7bda5f, 15", "40d6a3be, 16"})
-  void sampleOpensWholeAndUpgrades(String commit, int level) {
-    Path sample =
-        Checkout.file("tests-integration/src/test/resources/samples/killed-" + commit + ".tar.xz");
-    Shell.bash("tar -C '%s' -xf '%s'".formatted(directory, sample));
-    try (TestHosts hosts = TestHosts.make(1);
-        TestCluster cluster = clusterOn(hosts.host(0))) {
-      Host host = hosts.host(0);
-      cluster.startAll();
-      awaitLevel(host, level);
-      checkFiles(host);
-      distfs(host, "verify");
-
-      distfs(host, "upgrade", "--now");
-      awaitLevel(host, FeatureLevel.HIGHEST);
-      checkFiles(host);
-      distfs(host, "status", "--wait");
-      distfs(host, "verify");
+  @AfterEach
+  void stop() {
+    try (hosts) {
+      cluster.close();
     }
   }
 
-  private TestCluster clusterOn(Host host) {
-    return TestCluster.of(
-        Stream.of("server1", "server2", "server3").map(directory::resolve).toList(),
-        HostPort.parseAll(SERVERS),
-        TestCluster.CAPACITY,
-        host.command(List.of()));
+  @ParameterizedTest
+  @ValueSource(strings = {"a313afd2", "0a000d2a", "8b5a74b5", "ea7bda5f", "40d6a3be"})
+  void sampleOpensWholeAndUpgrades(String commit) {
+    unpack(commit);
+    cluster.startAll();
+    awaitLevel(CatchUp.LEVEL, 3);
+    checkFiles();
+    awaitIndex();
+    distfs("verify");
+
+    distfs("upgrade", "--now");
+    awaitLevel(FeatureLevel.HIGHEST, 3);
+    checkFiles();
+    distfs("status", "--wait");
+    distfs("verify");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"a313afd2, 0", "0a000d2a, 1", "8b5a74b5, 2", "ea7bda5f, 0", "40d6a3be, 1"})
+  void majorityOpensASampleThoughItIsKilledDuringTheRaise(String commit, int missing) {
+    unpack(commit);
+    List<ServerProcess> majority = new ArrayList<>(cluster.servers());
+    majority.remove(missing);
+    majority.forEach(ServerProcess::start);
+    if (!commit.equals("40d6a3be")) { // which needs no raise
+      await()
+          .atMost(LIMIT)
+          .pollInterval(Duration.ofMillis(1))
+          .until(() -> majority.stream().anyMatch(server -> server.logTail().contains(RAISING)));
+      cluster.killAll();
+      majority.forEach(ServerProcess::start);
+    }
+    awaitLevel(CatchUp.LEVEL, 2);
+    checkFiles();
+
+    cluster.startAll();
+    awaitLevel(CatchUp.LEVEL, 3);
+    distfs("status", "--wait");
+    distfs("verify");
+  }
+
+  /** In its HELLO, 0.4.0 at a lower level is like any earlier release. */
+  @Test
+  void serverBesideAnOldMajorityRaisesNothingAndNamesIt() {
+    unpack("ea7bda5f");
+    ServerProcess current = cluster.servers().getFirst();
+    List<ServerProcess> old = cluster.servers().subList(1, 3);
+    old.forEach(server -> server.install(ReleasedBuild.V0_4_0::bin));
+    cluster.startAll();
+
+    await()
+        .atMost(LIMIT)
+        .untilAsserted(
+            () -> assertThat(current.logTail()).contains("server 2, server 3", "upgrade --now"));
+    awaitLevel(FeatureLevel.RESILIENCE, 2);
+    assertThat(current.log()).content().doesNotContain(RAISING);
+
+    for (ServerProcess server : old) {
+      server.kill();
+      server.install(Checkout::bin);
+      server.start();
+    }
+    awaitLevel(CatchUp.LEVEL, 3);
+    checkFiles();
+    distfs("verify");
+  }
+
+  @Test
+  void indexWaitsOnlyWhileAMetadataDiskHasNoSpaceToSpare() throws IOException {
+    try (LoopDevice device = LoopDevice.ext4(directory.resolve("disk"), 8192);
+        cluster) {
+      Path disk = device.mountPoint();
+      for (ServerProcess server : cluster.servers()) {
+        Files.createSymbolicLink(server.data(), Files.createTempDirectory(disk, "data"));
+      }
+      unpack("ea7bda5f");
+      leaveFree(disk, 500);
+      cluster.startAll();
+      await().atMost(LIMIT).untilAsserted(() -> assertThat(status()).contains(INDEX + " (paused"));
+
+      leaveFree(disk, 800);
+
+      awaitIndex();
+      Files.delete(disk.resolve("filler"));
+      checkFiles();
+      distfs("verify");
+    }
+  }
+
+  private static void leaveFree(Path disk, int mebibytes) {
+    Shell.bash(
+        """
+        cd '%s'; rm -f filler
+        fallocate -l $(($(df --output=avail -m . | tail -1) - %d))M filler
+        """
+            .formatted(disk, mebibytes));
+  }
+
+  private void unpack(String commit) {
+    Path sample =
+        Checkout.file("tests-integration/src/test/resources/samples/killed-" + commit + ".tar.xz");
+    Shell.bash("tar -C '%s' --keep-directory-symlink -xf '%s'".formatted(directory, sample));
+  }
+
+  private void awaitIndex() {
+    await()
+        .atMost(LIMIT)
+        .untilAsserted(() -> assertThat(status()).contains("serversAlive").doesNotContain(INDEX));
   }
 
   /** Files that were in flight may have any state, but must be readable. */
-  private void checkFiles(Host host) {
+  private void checkFiles() {
     String script =
         """
         cd "$0"; mkdir -p mnt
@@ -97,22 +205,26 @@ class KilledClustersIT {
     }
   }
 
-  /** Also waits for a leader and all three servers. */
-  private static void awaitLevel(Host host, int level) {
+  /** Also waits for a leader that has heard from so many servers. */
+  private void awaitLevel(int level, int servers) {
     await()
         .atMost(LIMIT)
         .untilAsserted(
             () ->
-                assertThat(Shell.run(LIMIT, command(host, "status", "--json")).text())
-                    .contains("\"serversAlive\" : 3")
+                assertThat(status())
+                    .contains("\"serversAlive\" : " + servers)
                     .containsPattern("\"level\" : " + level + "\\b"));
   }
 
-  private static void distfs(Host host, String... words) {
-    Shell.ok(command(host, words));
+  private String status() {
+    return Shell.run(LIMIT, command("status", "--json")).text();
   }
 
-  private static List<String> command(Host host, String... words) {
+  private void distfs(String... words) {
+    Shell.ok(command(words));
+  }
+
+  private List<String> command(String... words) {
     List<String> command = new ArrayList<>(List.of(Checkout.bin("distfs")));
     command.addAll(List.of(words));
     command.addAll(List.of("--servers", SERVERS));

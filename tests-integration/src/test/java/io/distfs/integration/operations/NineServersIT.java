@@ -175,7 +175,7 @@ final class NineServersIT {
   }
 
   private <T> T withReleasedBuild(Supplier<T> command) {
-    any().process().install(ReleasedBuild.V0_1_0::bin);
+    any().process().install(ReleasedBuild.V0_4_0::bin);
     try {
       return command.get();
     } finally {

@@ -12,6 +12,7 @@ import io.distfs.integration.harness.ReleasedBuild;
 import io.distfs.integration.harness.S3Server;
 import io.distfs.integration.harness.Shell;
 import io.distfs.integration.harness.TestHosts;
+import io.distfs.integration.harness.TestHosts.Host;
 import io.distfs.shared.message.FeatureLevel;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,11 +26,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import tools.jackson.databind.JsonNode;
 
-/** The procedures of docs/operations/upgrade.md, from each release, under writers. */
+/** The procedures of docs/operations/upgrade.md, from the previous release, under writers. */
 @Tag("full")
 class RollingUpgradeIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
@@ -57,15 +56,33 @@ class RollingUpgradeIT {
     }
   }
 
+  /** The newcomer begins at that level too, and has only servers of 0.4.0 to catch up with. */
   @Test
-  void lastReleaseUpgrades() throws IOException {
-    clusterUpgradesAndRollsBackUntilTheLevelIsRaised(ReleasedBuild.V0_4_0);
-  }
+  void serverJoinsALastReleaseThatWasCreatedAtLevel6() throws IOException {
+    Server first = servers.getFirst();
+    servers.subList(0, 2).forEach(server -> server.process().install(ReleasedBuild.V0_4_0::bin));
+    Shell.ok(JoinedCluster.setup(first, "init", "--no-start"));
+    Path created = first.process().data().resolve("cluster.json");
+    Shell.bash("sed -i '/formatVersion/s/17/7/' '%s'".formatted(created));
+    first.process().start();
+    awaitLevel(FeatureLevel.LEASES);
+    await()
+        .atMost(LIMIT)
+        .ignoreExceptions()
+        .untilAsserted(() -> cluster.distfs(first, "upgrade", "--now"));
+    awaitLevel(ReleasedBuild.V0_4_0.level());
+    writeArchive(cluster.mount(first, 3));
 
-  @ParameterizedTest
-  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "V0_4_0")
-  void earlierReleasesUpgrade(ReleasedBuild released) throws IOException {
-    clusterUpgradesAndRollsBackUntilTheLevelIsRaised(released);
+    servers.subList(1, 3).forEach(server -> cluster.join(first, server));
+
+    Server newcomer = servers.getLast();
+    assertThat(newcomer.process().data().resolve("cluster.json")).hasSameTextualContentAs(created);
+    cluster.awaitWhole(newcomer, 3);
+    first.process().stop();
+    compareArchive(cluster.mount(newcomer));
+    first.process().start();
+    cluster.awaitWhole(newcomer, 3);
+    cluster.distfs(newcomer, "verify");
   }
 
   /** Administrators upgrade a client before its servers, after them, or not at all. */
@@ -152,8 +169,9 @@ class RollingUpgradeIT {
     return first;
   }
 
-  private void clusterUpgradesAndRollsBackUntilTheLevelIsRaised(ReleasedBuild released)
-      throws IOException {
+  @Test
+  void lastReleaseUpgrades() throws IOException {
+    ReleasedBuild released = ReleasedBuild.V0_4_0;
     Server first = startCluster(released);
     Path oldMount = cluster.mount(first, 3);
     writeArchive(oldMount);
@@ -165,6 +183,7 @@ class RollingUpgradeIT {
       List<SteadyWriter> writers = List.of(oldWriter, newWriter);
       roll(Checkout::bin, writers);
       awaitLevel(released.level());
+      copyWithReleasedJar(newMount, "before");
       roll(released::bin, writers);
       roll(Checkout::bin, writers);
       first.process().install(released::bin);
@@ -172,6 +191,7 @@ class RollingUpgradeIT {
       first.process().install(Checkout::bin);
       cluster.distfs(first, "upgrade", "--now");
       awaitLevel(FeatureLevel.HIGHEST);
+      copyWithReleasedJar(newMount, "after");
       for (String task : List.of("compact", "scrub", "rebalance", "heal")) {
         cluster.distfs(first, task, "--wait");
         writers.forEach(SteadyWriter::awaitProgress);
@@ -185,9 +205,7 @@ class RollingUpgradeIT {
     cluster.distfs(first, "verify");
 
     first.process().install(released::bin);
-    if (released.level() < FeatureLevel.HIGHEST) {
-      assertCannotRollBack(first);
-    }
+    assertCannotRollBack(first);
     try (S3Server store = S3Server.startOn(hosts.host(4), directory.resolve("store"))) {
       migrateArchive(store, newMount);
       first.process().install(released::bin);
@@ -200,6 +218,21 @@ class RollingUpgradeIT {
       first.process().install(Checkout::bin);
       cluster.distfs(first, "verify");
     }
+  }
+
+  private void copyWithReleasedJar(Path mount, String name) {
+    Host client = hosts.host(CLIENT_HOST);
+    String source = "archive/pack=on/large";
+    client.ok(
+        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        "-cp",
+        ReleasedBuild.V0_4_0.root() + "/target/distfs/lib/*",
+        Checkout.file("tests-integration/src/test/resources/tools/ReleasedProgram.java").toString(),
+        servers.getFirst().host().address(),
+        cluster.key(client).toString(),
+        source,
+        name);
+    assertThat(mount.resolve(name)).hasSameBinaryContentAs(directory.resolve(source));
   }
 
   /** One directory per setting, with a local copy to compare it with. */

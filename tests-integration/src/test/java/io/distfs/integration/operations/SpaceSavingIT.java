@@ -174,7 +174,7 @@ final class SpaceSavingIT {
 
   @Test
   @Tag("full")
-  void releasedMountReadsMergedFilesAndIsRefusedCompressedOnes() {
+  void releasedMountReadsMergedAndCompressedFiles() {
     sh(
         """
         mkdir -p old/packed $T/old
@@ -189,9 +189,9 @@ final class SpaceSavingIT {
         trap 'umount $T/old' EXIT
         cmp $T/text $T/old/old/a
         cmp $T/text $T/old/old/b
-        ! cat $T/old/old/packed/text
+        cmp $T/text $T/old/old/packed/text
         """
-            .formatted(ReleasedBuild.V0_1_0.bin("distfs-mount"), cluster.addresses());
-    assertThat(sh(script)).contains("Operation not supported");
+            .formatted(ReleasedBuild.V0_4_0.bin("distfs-mount"), cluster.addresses());
+    sh(script);
   }
 }

@@ -89,7 +89,7 @@ final class Site implements AutoCloseable {
   }
 
   TestMount oldMount() {
-    return TestMount.released(ReleasedBuild.V0_2_0, cluster, nextFolder());
+    return TestMount.released(ReleasedBuild.V0_4_0, cluster, nextFolder());
   }
 
   String run(String script) {

@@ -207,7 +207,7 @@ final class StoreTierIT {
 
   @Test
   @Tag("full")
-  void aMountOfVersion020ReadsAndOverwritesEveryClass() throws IOException {
+  void aMountOfThePreviousReleaseReadsAndOverwritesEveryClass() throws IOException {
     try (TestBucket bucket = new TestBucket(S3Server.Kind.GARAGE, folder);
         Site site = new Site(folder, 3, TestCluster.ADMITS_RELEASED_MOUNTS);
         TestMount old = site.oldMount()) {
@@ -226,7 +226,7 @@ final class StoreTierIT {
         site.run(variables + "diff -r $d $copy");
       }
       assertThat(site.run(old, 0, Checkout.bin("distfs") + " info class=ec:2+1/f --json"))
-          .containsPattern("\"class\" *: *null");
+          .contains("ec:2+1");
       assertThat(site.run(Checkout.bin("distfs") + " info class=ec:2+1/f"))
           .contains("class      ec:2+1");
       ClusterCheck.assertClean(site.cluster);

@@ -4,11 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.integration.harness.Checkout;
 import io.distfs.integration.harness.JoinedCluster;
-import io.distfs.integration.harness.ReleasedBuild;
 import io.distfs.integration.harness.Shell;
 import io.distfs.integration.harness.TestCluster;
 import io.distfs.integration.harness.TestHosts;
-import io.distfs.integration.harness.TestMount;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -111,28 +109,6 @@ final class OtherSetupsIT {
             mount --bind fuse /dev/fuse
             setpriv --reuid 65534 --regid 65534 --clear-groups bash as-user'
           """));
-    }
-  }
-
-  @Test
-  void olderServersKeepTheSessionAtAnUpgradeAndReplaceItAfterACrash() throws IOException {
-    try (TestCluster cluster = TestCluster.released(ReleasedBuild.V0_2_0, folder);
-        TestMount old = TestMount.released(ReleasedBuild.V0_2_0, cluster, folder.resolve("old"));
-        KeptMount kept = KeptMount.of(cluster, folder, "")) {
-      kept.replaceUnderLoad("upgrade", 2, old);
-      kept.run(
-          """
-          refused 0.2.0 distfs-mount --upgrade %s
-          exec 7>$M/locked 8>$M/plain
-          flock 7
-          sync $M
-          crash
-          await grep -q 'is lost' $D/mount.log
-          write_to() { echo text >&$1; }
-          write_to 8
-          fails 'Input/output' write_to 7
-          """
-              .formatted(old.point()));
     }
   }
 }
