@@ -9,9 +9,11 @@ import io.distfs.server.frontend.InspectService;
 import io.distfs.server.frontend.LeaseService;
 import io.distfs.server.frontend.MutationService;
 import io.distfs.server.frontend.QueryService;
+import io.distfs.server.lease.FairGrantPolicy;
+import io.distfs.server.lease.GrantPolicy;
 import io.distfs.server.lease.LateDeliveries;
+import io.distfs.server.lease.LeaseInspection;
 import io.distfs.server.lease.LeaseManager;
-import io.distfs.server.lease.Leases;
 import io.distfs.server.lock.LockAdmission;
 import io.distfs.server.lock.LockService;
 import io.distfs.server.metadata.AuditLogger;
@@ -48,6 +50,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** Wires the services for metadata: mutations, queries, sessions, locks and leases. */
 public final class MetadataServices {
@@ -79,8 +82,10 @@ public final class MetadataServices {
    * Builds the services and has them follow the state. Starts no task, so it needs no server.
    *
    * @param verifier the pool for checks of the whole state
+   * @param policies makes the lease policy of each term
    */
-  public MetadataServices(MetadataContext context, Executor verifier) {
+  public MetadataServices(
+      MetadataContext context, Executor verifier, Supplier<GrantPolicy> policies) {
     this.context = context;
     MetadataState state = context.state();
     LongSupplier nanoClock = context.nanoClock();
@@ -90,7 +95,7 @@ public final class MetadataServices {
     CollectionPace pace = new CollectionPace(nanoClock.getAsLong());
 
     batcher = new Batcher(context.raft(), context.clock(), nanoClock);
-    desk = new LeaseManager(context, batcher, watch::isStale);
+    desk = new LeaseManager(context, batcher, watch::isStale, policies);
     commands = new SystemCommands(batcher, desk);
     positions = new OrphanPositions(context, commands);
     localClients = new LocalClients(state);
@@ -111,7 +116,8 @@ public final class MetadataServices {
     mutations =
         new MutationService(
             context,
-            new MutationService.Parts(sessions, space, lockAdmission, pace, desk.gate(), scopes));
+            new MutationService.Parts(
+                sessions, space, lockAdmission, pace, desk.changes(), scopes));
     queries =
         new QueryService(
             context, new QueryService.Parts(desk, space, lockAdmission, sessions, scopes));
@@ -167,7 +173,11 @@ public final class MetadataServices {
             core.settings().session());
     core.state().onActivity(core.tasks()::wake);
     AuditLogger.follow(core.state());
-    MetadataServices services = new MetadataServices(context, core.pools().verifier());
+    MetadataServices services =
+        new MetadataServices(
+            context,
+            core.pools().verifier(),
+            () -> core.parts().grantPolicy(new FairGrantPolicy()));
     services.inspect.exportTo(core.metrics());
     services.scopes.denials().exportTo(core.metrics());
     services.verify.takeTurnsAs(core.id());
@@ -212,7 +222,7 @@ public final class MetadataServices {
   }
 
   LeaderFigures figures() {
-    Leases table = desk.leases();
+    LeaseInspection table = desk.inspection();
     return LeaderFigures.of(context.state(), space, table.leaseCount(), table.recallCount());
   }
 

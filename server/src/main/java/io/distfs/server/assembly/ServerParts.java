@@ -1,5 +1,6 @@
 package io.distfs.server.assembly;
 
+import io.distfs.server.lease.GrantPolicy;
 import io.distfs.server.raft.RaftEngine;
 import io.distfs.server.raft.RaftSettings;
 import io.distfs.server.raft.ReplicatedState;
@@ -40,6 +41,11 @@ public interface ServerParts {
    * After how long the state notes how far the servers' logs went, so that old copies are known.
    */
   default Duration logNotes(Duration usual) {
+    return usual;
+  }
+
+  /** Which leases the leader withholds; called for each term. */
+  default GrantPolicy grantPolicy(GrantPolicy usual) {
     return usual;
   }
 

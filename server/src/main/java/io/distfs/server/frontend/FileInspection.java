@@ -6,7 +6,7 @@ import io.distfs.rules.query.Space;
 import io.distfs.rules.query.StateFacts;
 import io.distfs.rules.row.DelegationRow;
 import io.distfs.rules.row.MetaStore;
-import io.distfs.server.lease.Leases;
+import io.distfs.server.lease.LeaseInspection;
 import io.distfs.server.lock.LockService;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -14,7 +14,6 @@ import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.FileMap;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
-import io.distfs.shared.id.SessionId;
 import io.distfs.shared.inspect.FileLocks;
 import io.distfs.shared.inspect.FileState;
 import io.distfs.shared.inspect.InspectRequest;
@@ -51,15 +50,10 @@ final class FileInspection {
     return page;
   }
 
-  FileState file(InspectRequest.OneFile request, Leases leases, long nowNanos) {
+  FileState file(InspectRequest.OneFile request, LeaseInspection leases) {
     InodeId inode = resolve(request);
-    List<SessionId> holders = leases.with(table -> table.holdersOf(inode));
-    Boolean changesHands = leases.with(table -> table.changesHands(inode, nowNanos));
     return new FileState(
-        locksOf(inode),
-        holders == null ? List.of() : holders,
-        changesHands != null && changesHands,
-        layout(inode));
+        locksOf(inode), leases.holdersOf(inode), leases.isChangedInTurn(inode), layout(inode));
   }
 
   private InodeId resolve(InspectRequest.OneFile request) {

@@ -8,8 +8,8 @@ import io.distfs.rules.row.MetaStore;
 import io.distfs.rules.row.SessionIdentity;
 import io.distfs.rules.row.SessionTerm;
 import io.distfs.server.lease.DelegationRecalls;
+import io.distfs.server.lease.LeaseInspection;
 import io.distfs.server.lease.LeaseManager;
-import io.distfs.server.lease.Leases;
 import io.distfs.server.lock.LockService;
 import io.distfs.server.metadata.MetadataContext;
 import io.distfs.server.metadata.ReadGate;
@@ -52,7 +52,7 @@ public final class InspectService {
   private final LockService locks;
   private final SessionWatch watch;
   private final SessionService sessions;
-  private final Leases leases;
+  private final LeaseInspection leases;
   private final DelegationRecalls delegations;
   private final ReadGate gate;
   private final MountReports reports = new MountReports();
@@ -61,14 +61,14 @@ public final class InspectService {
       MetadataContext context,
       SessionService sessions,
       SessionWatch watch,
-      LeaseManager desk,
+      LeaseManager manager,
       LockService locks) {
     this.context = context;
     this.locks = locks;
-    this.delegations = desk.delegations();
+    this.delegations = manager.delegations();
     this.watch = watch;
     this.sessions = sessions;
-    this.leases = desk.leases();
+    this.leases = manager.inspection();
     this.gate = context.newReadGate(context.readers());
   }
 
@@ -88,7 +88,7 @@ public final class InspectService {
       case InspectRequest.Sessions page -> InspectCodec.encodeSessions(sessions(snapshot, page));
       case InspectRequest.LockedFiles page ->
           InspectCodec.encodeLocks(files.lockedFiles(page.after()));
-      case InspectRequest.OneFile file -> InspectCodec.encodeFile(files.file(file, leases, now()));
+      case InspectRequest.OneFile file -> InspectCodec.encodeFile(files.file(file, leases));
       case InspectRequest.RecallDelegation recall -> {
         Optional.ofNullable(DelegationRow.of(snapshot, recall.inode()))
             .ifPresent(delegations::recall);
@@ -99,7 +99,7 @@ public final class InspectService {
 
   private List<SessionInfo> sessions(MetaStore.Snapshot snapshot, InspectRequest.Sessions request) {
     StateFacts facts = new StateFacts(snapshot);
-    Map<SessionId, Long> late = leases.with(table -> table.awaited(now()));
+    Map<SessionId, Long> late = leases.late();
     Map<SessionId, Timestamp> stale = facts.staleSessions();
     SessionTerm term = facts.sessionTerm();
     long timeoutMillis =
@@ -111,8 +111,7 @@ public final class InspectService {
       SessionId id = identity.session();
       if (id.compareTo(request.after()) > 0 && page.size() < PAGE_SESSIONS) {
         long silentMillis = silentMillis(id, stale.get(id));
-        boolean isLate =
-            silentMillis >= unresponsiveMillis || (late != null && late.containsKey(id));
+        boolean isLate = silentMillis >= unresponsiveMillis || late.containsKey(id);
         MountReports.Entry entry = reports.of(id);
         ScopedKey scoped = request.withScopes() ? identity.scoped() : null;
         page.add(
@@ -159,7 +158,7 @@ public final class InspectService {
     gate.bypass(
         (snapshot, _) -> {
           find(snapshot, report.session()).ifPresent(mount -> reports.put(mount, report, now()));
-          SessionId blocker = leases.with(table -> table.blockerOf(report.session()));
+          SessionId blocker = leases.blockerOf(report.session());
           Optional<Holder> holder = blocker == null ? Optional.empty() : find(snapshot, blocker);
           call.reply(holder);
         },

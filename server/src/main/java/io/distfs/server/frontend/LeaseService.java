@@ -9,8 +9,7 @@ import io.distfs.server.lease.DelegationRecalls;
 import io.distfs.server.lease.GrantedLeases;
 import io.distfs.server.lease.LateDeliveries;
 import io.distfs.server.lease.LeaseManager;
-import io.distfs.server.lease.LeaseTable;
-import io.distfs.server.lease.Told;
+import io.distfs.server.lease.ReadSet;
 import io.distfs.server.metadata.MetadataContext;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.metadata.ReadGate;
@@ -44,13 +43,12 @@ import io.distfs.shared.wire.Empty;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Answers sessions that take leases, if this server leads and all servers know leases. {@link
- * LeaseTable} has the rules. Thread-safe; handlers never block.
+ * Serves the requests of sessions that take leases, on the leader. The package of {@link
+ * LeaseManager} has the rules. Thread-safe; handlers never block.
  */
 public final class LeaseService {
   private static final long DELEGATION_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -62,15 +60,13 @@ public final class LeaseService {
   private final QueryService queries;
   private final SpaceAdmission space;
   private final SystemCommands commands;
-  private final LeaseManager desk;
+  private final LeaseManager manager;
   private final LateDeliveries deliveries;
   private final ScopeChecks scopes;
   private final Supplier<Timestamp> clock;
-  private final LongSupplier nanoClock;
-
   private final MountHints hints;
 
-  private record Renewal(LeasedKeepAlive sign, boolean isReadOnly) {}
+  private record Renewal(LeasedKeepAlive request, boolean isReadOnly) {}
 
   private record Room(boolean forBlocks, boolean forInline, Set<LeasedKeepAlive.Hint> hints) {}
 
@@ -81,7 +77,7 @@ public final class LeaseService {
       QueryService queries,
       SpaceAdmission space,
       SystemCommands commands,
-      LeaseManager desk,
+      LeaseManager manager,
       LateDeliveries deliveries,
       ScopeChecks scopes) {}
 
@@ -94,12 +90,11 @@ public final class LeaseService {
     this.queries = parts.queries();
     this.space = parts.space();
     this.commands = parts.commands();
-    this.desk = parts.desk();
+    this.manager = parts.manager();
     this.deliveries = parts.deliveries();
     this.scopes = parts.scopes();
     this.hints = new MountHints(state);
     this.clock = context.clock();
-    this.nanoClock = context.nanoClock();
   }
 
   /** Answers who asks in vain; a follower may not have heard yet that there are leases. */
@@ -132,46 +127,46 @@ public final class LeaseService {
   }
 
   /** {@code LEASED_KEEP_ALIVE}: behind a read barrier, as {@link SessionService#keepAlive}. */
-  private void keepAlive(LeasedKeepAlive sign, Call<LeasedKeepAlive.Reply> call) {
-    sessions.requireOwner(call.request(), sign.session());
+  private void keepAlive(LeasedKeepAlive request, Call<LeasedKeepAlive.Reply> call) {
+    sessions.requireOwner(call.request(), request.session());
     if (isServed(call.responder())) {
-      Renewal renewal = new Renewal(sign, call.request().isReadOnly());
+      Renewal renewal = new Renewal(request, call.request().isReadOnly());
       sessions.enterKeepAlive(
-          sign.session(), (snapshot, _) -> keep(renewal, snapshot, call), call.responder());
+          request.session(), (snapshot, _) -> keep(renewal, snapshot, call), call.responder());
     }
   }
 
   /** The log first says that the session takes leases, for the leaders to come. */
   private void keep(
       Renewal renewal, MetaStore.Snapshot snapshot, Call<LeasedKeepAlive.Reply> call) {
-    LeasedKeepAlive sign = renewal.sign();
+    LeasedKeepAlive request = renewal.request();
     StateFacts facts = new StateFacts(snapshot);
     KeepAlive.Reply alive =
         sessions.renew(
-            call.request(), new KeepAlive(sign.session(), sign.orphanPosition()), snapshot);
+            call.request(), new KeepAlive(request.session(), request.orphanPosition()), snapshot);
     Room room =
         new Room(space.allowsWriteBehind(snapshot), facts.hasInlineRoom(), hints.of(snapshot));
     boolean enables =
-        sign.deliversLate()
+        request.deliversLate()
             && state.level() >= Level.SCALE
-            && !LateDeliveryTable.isEnabled(snapshot, sign.session());
+            && !LateDeliveryTable.isEnabled(snapshot, request.session());
     // It may have been marked stale since the snapshot.
-    if (!enables && state.takesLeases(sign.session())) {
+    if (!enables && state.takesLeases(request.session())) {
       reply(renewal, alive, room, call);
       return;
     }
-    if (desk.delegations().announceRevoked(snapshot, sign.session())) {
+    if (manager.delegations().announceRevoked(snapshot, request.session())) {
       call.fail(Errno.EAGAIN, "a revoked lock delegation is not yet surrendered; try again");
       return;
     }
-    if (deliveries.beginReturn(sign.session())) {
+    if (deliveries.beginReturn(request.session())) {
       call.fail(Errno.EAGAIN, "other clients have yet to release their leases; try again");
       return;
     }
     Mutation take =
         enables
-            ? new Mutation.LateDelivery(Mutation.LateDelivery.Step.ENABLE, sign.session())
-            : new Mutation.TakeLeases(sign.session());
+            ? new Mutation.LateDelivery(Mutation.LateDelivery.Step.ENABLE, request.session())
+            : new Mutation.TakeLeases(request.session());
     var _ =
         commands
             .propose(take)
@@ -187,81 +182,65 @@ public final class LeaseService {
 
   private void reply(
       Renewal renewal, KeepAlive.Reply alive, Room room, Call<LeasedKeepAlive.Reply> call) {
-    LeasedKeepAlive sign = renewal.sign();
-    Generation now =
-        desk.leases()
-            .with(
-                table -> {
-                  table.clean(sign.session(), sign.clean());
-                  Generation current =
-                      table.heard(
-                          sign.session(),
-                          sign.generation(),
-                          renewal.isReadOnly(),
-                          nanoClock.getAsLong());
-                  if (sign.takesContentLeases()) {
-                    table.enableContentLeases(sign.session());
-                  }
-                  return current;
-                });
+    LeasedKeepAlive request = renewal.request();
+    Generation now = manager.keepAlive(request, renewal.isReadOnly());
     if (now == null) {
       call.fail(
           Errno.EAGAIN,
-          "session " + sign.session() + " has not released a recalled lease; try again");
+          "session " + request.session() + " has not released a recalled lease; try again");
       return;
     }
-    int believedMillis = (int) TimeUnit.NANOSECONDS.toMillis(desk.times().believedNanos());
+    int validMillis = (int) TimeUnit.NANOSECONDS.toMillis(manager.times().validNanos());
     call.reply(
         new LeasedKeepAlive.Reply(
             alive,
             now,
-            believedMillis,
+            validMillis,
             room.forBlocks() && room.forInline(),
             clock.get(),
             true,
             room.forBlocks() && !room.forInline(),
             room.hints()));
-    desk.lookSoon(); // a change may have waited for just this
+    manager.requestRound(); // a change may have waited for just this
   }
 
-  /** {@code LEASED_QUERY}: as {@link QueryService#query}, with leases of what is told. */
+  /** {@code LEASED_QUERY}: as {@link QueryService#query}, with leases on what it has read. */
   private void query(LeasedQuery query, Call<LeasedQuery.Reply> call) {
     sessions.requireOwner(call.request(), query.session());
     queries.admit(call.request(), query.query());
     if (!isServed(call.responder())) {
       return;
     }
-    queries.ask(
+    queries.serve(
         query,
         call,
-        (answer, told) ->
-            call.replyOrRepeat(withLeases(query.query(), answer, told), () -> query(query, call)));
+        (answer, read) ->
+            call.replyOrRepeat(withLeases(query.query(), answer, read), () -> query(query, call)));
   }
 
-  /** An answer with leases of what it tells. */
-  private LeasedQuery.Reply withLeases(Query query, Answer answer, Told told) {
-    GrantedLeases granted = desk.granted(told);
+  /** A response with its leases. A prefetch omits the inodes that got none. */
+  private LeasedQuery.Reply withLeases(Query query, Answer answer, ReadSet read) {
+    GrantedLeases granted = manager.grant(read);
     Answer sent = answer;
     if (query instanceof Query.Prefetch
         && answer instanceof Answer.Divisible all
-        && granted.leases().size() < told.inodes().size()) {
+        && granted.leases().size() < read.inodes().size()) {
       Set<InodeId> leased = granted.leases().stream().map(Lease::inode).collect(Collectors.toSet());
       sent = all.retain(leased::contains);
     }
     return new LeasedQuery.Reply(granted.generation(), granted.leases(), sent);
   }
 
-  /** {@code LEASED_MUTATE}: as {@link MutationService#mutate}, with leases of what is changed. */
+  /** {@code LEASED_MUTATE}: as {@link MutationService#mutate}, with leases on what it changes. */
   private void mutate(Command command, Call<LeasedOutcome> call) {
     mutations.mutate(command, call, true);
   }
 
-  /** {@code AWAIT_RECALL}: answered when there is something to give back, or after a while. */
-  private void awaitRecall(AwaitRecall wish, Call<AwaitRecall.Reply> call) {
-    sessions.requireOwner(call.request(), wish.session());
+  /** {@code AWAIT_RECALL}: a long poll for recalls. */
+  private void awaitRecall(AwaitRecall request, Call<AwaitRecall.Reply> call) {
+    sessions.requireOwner(call.request(), request.session());
     if (isServed(call.responder())) {
-      desk.line().listen(wish.session(), call, nanoClock.getAsLong());
-      desk.lookSoon();
+      manager.awaitRecall(request.session(), call);
     }
   }
 
@@ -269,17 +248,10 @@ public final class LeaseService {
   private void recalled(Recalled recalled, Call<Empty> call) {
     sessions.requireOwner(call.request(), recalled.session());
     if (isServed(call.responder())) {
-      Boolean wasAwaited =
-          desk.leases()
-              .with(
-                  table -> {
-                    boolean owed = table.owes(recalled.session());
-                    table.givenBack(recalled.session(), recalled.done(), nanoClock.getAsLong());
-                    return owed;
-                  });
+      boolean wasAwaited = manager.released(recalled);
       call.reply(Empty.MESSAGE);
-      if (wasAwaited != null && wasAwaited) {
-        desk.lookSoon();
+      if (wasAwaited) {
+        manager.requestRound();
       }
     }
   }
@@ -288,36 +260,30 @@ public final class LeaseService {
   private void evicted(LeasesEvicted report, Call<Empty> call) {
     sessions.requireOwner(call.request(), report.session());
     if (isServed(call.responder())) {
-      Boolean isTaken =
-          desk.leases()
-              .with(
-                  table -> table.evicted(report.session(), report.inodes(), nanoClock.getAsLong()));
-      if (isTaken != null && !isTaken) {
-        call.fail(Errno.EAGAIN, "too many lease recalls are open; try again");
-      } else {
+      if (manager.evicted(report)) {
         call.reply(Empty.MESSAGE);
-        desk.lookSoon();
+        manager.requestRound();
+      } else {
+        call.fail(Errno.EAGAIN, "too many lease recalls are open; try again");
       }
     }
   }
 
-  /** {@code AWAIT_LEASE}: answered when nobody else has a lease of these, or after a while. */
-  private void awaitLease(AwaitLease wish, Call<Empty> call) {
-    sessions.requireOwner(call.request(), wish.session());
-    if (wish.wanted().equals(DelegationRecalls.PENDING)) {
+  /** {@code AWAIT_LEASE}: responds once no other session has a lease on these, or after a while. */
+  private void awaitLease(AwaitLease request, Call<Empty> call) {
+    sessions.requireOwner(call.request(), request.session());
+    if (request.wanted().equals(DelegationRecalls.PENDING)) {
       call.responder().afterWhile(DELEGATION_POLL_NANOS, () -> call.reply(Empty.MESSAGE));
     } else if (isServed(call.responder())) {
-      desk.line().await(scopes.narrow(call.request(), wish), call, nanoClock.getAsLong());
-      desk.lookSoon();
+      manager.releases().awaitFree(scopes.narrow(call.request(), request), call);
     }
   }
 
   /** {@code RECALL_READERS}. */
-  private void recallReaders(AwaitLease wish, Call<Empty> call) {
-    sessions.requireOwner(call.request(), wish.session());
+  private void recallReaders(AwaitLease request, Call<Empty> call) {
+    sessions.requireOwner(call.request(), request.session());
     if (isServed(call.responder())) {
-      desk.line().awaitReaders(scopes.narrow(call.request(), wish), call, nanoClock.getAsLong());
-      desk.lookSoon();
+      manager.releases().awaitReaders(scopes.narrow(call.request(), request), call);
     }
   }
 
@@ -332,7 +298,8 @@ public final class LeaseService {
 
   private void startFlush(Call<List<AwaitedMount>> call) {
     var _ =
-        desk.flushMounts()
+        manager
+            .flushMounts()
             .whenComplete(
                 (unflushed, failure) -> {
                   if (failure == null) {

@@ -6,8 +6,7 @@ import io.distfs.rules.query.StateFacts;
 import io.distfs.rules.row.MetaStore;
 import io.distfs.server.access.ScopeChecks;
 import io.distfs.server.lease.LeaseManager;
-import io.distfs.server.lease.QueryGate;
-import io.distfs.server.lease.Told;
+import io.distfs.server.lease.ReadSet;
 import io.distfs.server.lock.LockAdmission;
 import io.distfs.server.metadata.MetadataContext;
 import io.distfs.server.metadata.ReadGate;
@@ -24,7 +23,6 @@ import io.distfs.shared.message.QueryFootprint;
 import io.distfs.shared.route.Call;
 import io.distfs.shared.transport.Request;
 import java.util.List;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +34,6 @@ public final class QueryService {
   private static final Space NO_SPACE = new Space(0, 0);
 
   private final ReadGate gate;
-  private final LongSupplier nanoClock;
   private final LeaseManager leases;
   private final SpaceAdmission space;
   private final LockAdmission locks;
@@ -54,7 +51,6 @@ public final class QueryService {
   /** A service over these parts, which stay the caller's. */
   public QueryService(MetadataContext context, Parts parts) {
     this.gate = context.newReadGate(context.readers());
-    this.nanoClock = context.nanoClock();
     this.leases = parts.leases();
     this.space = parts.space();
     this.locks = parts.locks();
@@ -65,8 +61,8 @@ public final class QueryService {
   /** {@code QUERY}: from a snapshot taken after a read barrier. */
   public void query(Query query, Call<Answer> call) {
     admit(call.request(), query);
-    // Nobody: who asks so is not known.
-    ask(
+    // The request names no session.
+    serve(
         new LeasedQuery(SessionId.SYSTEM, Generation.NONE, query),
         call,
         (answer, _) -> call.replyOrRepeat(answer, () -> query(query, call)));
@@ -83,25 +79,25 @@ public final class QueryService {
 
   /** Sends the response to a query. */
   interface Replier {
-    void reply(Answer answer, Told told);
+    void reply(Answer answer, ReadSet read);
   }
 
   /**
-   * Answers with all that any session had changed when it was asked.
+   * Responds with all changes that any session had acknowledged when the query arrived.
    *
-   * <p>What those tell may lead to other inodes, which they may have changed too: one step further
-   * each round. What turns up after the last step has come there since, and to wait for it would
-   * have no end beside a writer.
+   * <p>A writer's committed changes may lead to other inodes that are dirty too, one step further
+   * in each round. What is dirty after the last step has become so since the query arrived, and
+   * beside a busy writer a wait for it would never end.
    */
-  void ask(LeasedQuery asked, Call<?> call, Replier replier) {
-    boolean isBold = !asked.sureOf().equals(Generation.NONE);
-    if (asked.query() instanceof Query.Prefetch && !asked.session().equals(SessionId.SYSTEM)) {
+  void serve(LeasedQuery request, Call<?> call, Replier replier) {
+    boolean skipsBarrier = !request.sureOf().equals(Generation.NONE);
+    if (request.query() instanceof Query.Prefetch && !request.session().equals(SessionId.SYSTEM)) {
       // No round of recalls: an inode that may be dirty gets no lease, and is omitted for that.
-      ask(asked, call, replier, 0, isBold);
+      read(request, call, replier, 0, skipsBarrier);
       return;
     }
     int steps =
-        switch (asked.query()) {
+        switch (request.query()) {
           case Query.Lookup lookup -> lookup.names().size();
           case Query.ReadDirectory _,
               Query.ReadDirectories _,
@@ -110,48 +106,49 @@ public final class QueryService {
               1;
           default -> 0;
         };
-    ask(asked, call, replier, steps + 1, isBold);
+    read(request, call, replier, steps + 1, skipsBarrier);
   }
 
   /**
    * One round.
    *
-   * @param isBold whether to try without a read barrier, which takes longer than all else
+   * @param skipsBarrier whether to try without a read barrier, which takes longer than all else
    */
-  private void ask(LeasedQuery asked, Call<?> call, Replier replier, int rounds, boolean isBold) {
-    ReadGate.Read read =
+  private void read(
+      LeasedQuery request, Call<?> call, Replier replier, int rounds, boolean skipsBarrier) {
+    ReadGate.Read attempt =
         (snapshot, to) -> {
           Answer answer =
               scopes.answer(
-                  call.request(), asked.query(), snapshot, query -> answer(query, snapshot));
-          List<InodeId> inodes = List.copyOf(QueryFootprint.of(asked.query()).leasable(answer));
-          Told told = new Told(asked.session(), inodes, new StateFacts(snapshot).appliedIndex());
-          Query needed = withoutPrefetch(asked.query());
-          if (needed != null && leases.hasLateWriter(told)) {
+                  call.request(), request.query(), snapshot, query -> answer(query, snapshot));
+          List<InodeId> inodes = List.copyOf(QueryFootprint.of(request.query()).leasable(answer));
+          ReadSet read =
+              new ReadSet(request.session(), inodes, new StateFacts(snapshot).appliedIndex());
+          Query needed = withoutPrefetch(request.query());
+          if (needed != null && leases.hasLateWriter(read.session(), inodes)) {
             // A prefetch is no reason to wait for an unresponsive mount, or to end its session.
-            ask(
-                new LeasedQuery(asked.session(), asked.sureOf(), needed),
+            read(
+                new LeasedQuery(request.session(), request.sureOf(), needed),
                 call,
                 replier,
                 rounds,
-                isBold);
+                skipsBarrier);
             return;
           }
-          Runnable again = () -> ask(asked, call, replier, rounds - 1, false);
-          var question = new QueryGate.Question(told, to, again, nanoClock.getAsLong());
-          if (rounds > 0 && leases.questions().hold(question)) {
+          Runnable again = () -> read(request, call, replier, rounds - 1, false);
+          if (rounds > 0 && leases.queries().hold(read, to, again)) {
             return;
           }
-          if (isBold && !leases.leases().isCurrent(told, asked.sureOf(), gate.ledNanos())) {
-            ask(asked, call, replier, rounds, false);
+          if (skipsBarrier && !leases.leases().isCurrent(read, request.sureOf(), gate.ledNanos())) {
+            read(request, call, replier, rounds, false);
           } else {
-            replier.reply(answer, told);
+            replier.reply(answer, read);
           }
         };
-    if (isBold) {
-      gate.bypass(read, call.responder());
+    if (skipsBarrier) {
+      gate.bypass(attempt, call.responder());
     } else {
-      gate.enter(read, call.responder());
+      gate.enter(attempt, call.responder());
     }
   }
 

@@ -24,13 +24,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gets lock delegations back for the requests that need them. A waiting request asks again and
- * again, so nothing has to survive a lost message or a change of leader. Thread-safe; never blocks.
+ * Recalls lock delegations for the requests that need them. A waiting request asks again and again,
+ * so nothing has to survive a lost message or a change of leader. Thread-safe; never blocks.
  */
 public final class DelegationRecalls {
   /**
-   * What a mount is told to wait for when its lock request is sent away. It names no real inode:
-   * version 0.1 passes it to AWAIT_LEASE, which would recall the leases of that inode.
+   * What a mount is told to wait for when its lock request is deferred. It names no real inode,
+   * because the mount passes it to AWAIT_LEASE, which would recall the leases on that inode.
    */
   public static final List<AwaitLease.Wanted> PENDING =
       List.of(new AwaitLease.Wanted(new InodeId(0), false));
@@ -41,7 +41,7 @@ public final class DelegationRecalls {
   private final MetadataState state;
   private final LongSupplier nanoClock;
   private final Leases leases;
-  private final RecallSender line;
+  private final RecallSender sender;
   private final Predicate<SessionId> isStale;
   private final Batcher batcher;
 
@@ -53,14 +53,14 @@ public final class DelegationRecalls {
   DelegationRecalls(
       MetadataContext context,
       Leases leases,
-      RecallSender line,
+      RecallSender sender,
       Predicate<SessionId> isStale,
       Batcher batcher) {
     this.raft = context.raft();
     this.state = context.state();
     this.nanoClock = context.nanoClock();
     this.leases = leases;
-    this.line = line;
+    this.sender = sender;
     this.isStale = isStale;
     this.batcher = batcher;
   }
@@ -78,11 +78,7 @@ public final class DelegationRecalls {
     if (delegation == null || delegation.session().equals(by)) {
       return false;
     }
-    leases.with(
-        table -> {
-          table.noteBlocked(by, delegation.session(), nanoClock.getAsLong());
-          return null;
-        });
+    leases.run(term -> term.contention.noteWait(by, delegation.session(), nanoClock.getAsLong()));
     if (isStale.test(delegation.session())) {
       revoke(by, delegation);
     } else {
@@ -123,11 +119,12 @@ public final class DelegationRecalls {
   }
 
   private void send(List<DelegationRow> ofSession, AwaitRecall.Kind kind) {
-    line.offer(
+    sender.send(
         ofSession.getFirst().session(),
-        ofSession.stream()
-            .map(row -> new AwaitRecall.Recall(row.id(), row.inode(), kind))
-            .toList());
+        () ->
+            ofSession.stream()
+                .map(row -> new AwaitRecall.Recall(row.id(), row.inode(), kind))
+                .toList());
   }
 
   /** Allows recalls to be repeated. */

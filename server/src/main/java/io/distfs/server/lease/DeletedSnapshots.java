@@ -6,9 +6,9 @@ import java.util.BitSet;
 import java.util.function.BiConsumer;
 
 /**
- * Finds the leases within deleted snapshots, a window at a time: after a backup a mount holds
- * hundreds of thousands, and recalls that a change waits for would queue behind them. Not
- * thread-safe.
+ * Finds the leases within deleted snapshots, whose recall gives open files ESTALE. It takes a
+ * window at a time: after a backup a mount holds hundreds of thousands, and recalls that a change
+ * waits for would queue behind them. Not thread-safe.
  */
 final class DeletedSnapshots {
   /** Leases that are recalled and not yet released still count towards it. */

@@ -27,14 +27,12 @@ final class FlushBarrier {
 
   private final LinkedBlockingQueue<Request> waiting = new LinkedBlockingQueue<>(WAITING_MAX);
 
-  /** Confined to {@link #look}, as {@link #round} is. */
+  /** Confined to {@link #advance}, as {@link #round} is. */
   private final List<Request> served = new ArrayList<>();
 
-  private @Nullable Round round;
+  private @Nullable FlushRound round;
 
   private record Request(Predicate<SessionId> scope, CompletableFuture<Set<SessionId>> done) {}
-
-  private record Round(LeaseTable table, FlushRound flush, long beganNanos) {}
 
   FlushBarrier(Leases leases) {
     this.leases = leases;
@@ -52,9 +50,9 @@ final class FlushBarrier {
   }
 
   /** A mount has responded, or time has passed. One thread at a time. */
-  void look(long nowNanos) {
+  void advance(long nowNanos) {
     while (!served.isEmpty() || waiting.drainTo(served) > 0) {
-      Set<SessionId> pending = leases.with(table -> advance(table, nowNanos));
+      Set<SessionId> pending = leases.with(term -> advanceRound(term, nowNanos));
       if (pending == null) {
         round = null;
         served.forEach(one -> one.done.completeExceptionally(new NotLeaderException(null)));
@@ -74,16 +72,16 @@ final class FlushBarrier {
   }
 
   /** Clears {@link #round} when it is over. */
-  private Set<SessionId> advance(LeaseTable table, long nowNanos) {
-    Round current = round;
-    if (current == null || current.table != table) {
-      current = new Round(table, table.beginFlush(this::isInScope), nowNanos);
+  private Set<SessionId> advanceRound(TermLeases term, long nowNanos) {
+    FlushRound current = round;
+    if (current == null || current.term != term) {
+      current = new FlushRound(term, this::isInScope, nowNanos);
     }
     round = current;
-    Set<SessionId> pending = current.flush.advance(nowNanos);
-    if (pending.stream().filter(this::isInScope).allMatch(leases::isStale)
+    Set<SessionId> pending = current.advance(nowNanos);
+    if (pending.stream().filter(this::isInScope).allMatch(term.sessions::isStale)
         || nowNanos - current.beganNanos >= ROUND_NANOS_MAX) {
-      current.flush.end();
+      current.end();
       round = null;
     }
     return pending;

@@ -10,50 +10,43 @@ import java.util.function.Predicate;
 
 /**
  * One request to every session with write leases to commit all its changes. Recalling the known
- * leases would miss files whose creation is still written behind. Confined to the lock of its
- * {@link LeaseTable}.
+ * leases would miss files whose creation is still written behind. One round runs at a time. Not
+ * thread-safe.
  */
-public final class FlushRound {
-  private final Map<SessionId, LeaseSession> sessions;
-  private final Writers writers;
-  private final Outbox outbox;
-  private final Revocations revocations;
+final class FlushRound {
+  final TermLeases term;
+  final long beganNanos;
 
   /** With the number of flushes that each had confirmed before this round. */
   private final Map<SessionId, Long> pending = new HashMap<>();
 
-  FlushRound(
-      Map<SessionId, LeaseSession> sessions,
-      Writers writers,
-      Outbox outbox,
-      Revocations revocations,
-      Predicate<SessionId> scope) {
-    this.sessions = sessions;
-    this.writers = writers;
-    this.outbox = outbox;
-    this.revocations = revocations;
-    writers.sessions().stream().filter(scope).forEach(id -> pending.put(id, flushes(id)));
+  FlushRound(TermLeases term, Predicate<SessionId> scope, long nowNanos) {
+    this.term = term;
+    this.beganNanos = nowNanos;
+    term.table.writers.sessions().stream()
+        .filter(scope)
+        .forEach(id -> pending.put(id, flushes(id)));
   }
 
   private long flushes(SessionId id) {
-    LeaseSession session = sessions.get(id);
-    return session == null ? 0 : session.flushes;
+    LeaseSession session = term.sessions.get(id);
+    return session == null ? 0 : session.flushCount;
   }
 
   /** Asks the sessions that have not flushed yet. Returns them, and those with revoked leases. */
-  public Set<SessionId> advance(long nowNanos) {
-    pending.keySet().retainAll(writers.sessions());
+  Set<SessionId> advance(long nowNanos) {
+    pending.keySet().retainAll(term.table.writers.sessions());
     pending.entrySet().removeIf(entry -> flushes(entry.getKey()) > entry.getValue());
     for (SessionId id : pending.keySet()) {
-      outbox.recall(sessions.get(id), AwaitRecall.FLUSH, AwaitRecall.Kind.SHARE, nowNanos);
+      term.table.outbox.recall(id, AwaitRecall.FLUSH, AwaitRecall.Kind.SHARE, nowNanos);
     }
     Set<SessionId> awaited = new HashSet<>(pending.keySet());
-    awaited.addAll(revocations.sessions());
+    awaited.addAll(term.revocations.sessions());
     return awaited;
   }
 
   /** Withdraws open requests: their responses must not count for a later round. */
-  public void end() {
-    sessions.values().forEach(session -> session.recalls.withdraw(AwaitRecall.FLUSH));
+  void end() {
+    term.sessions.all().forEach(session -> session.recalls.withdraw(AwaitRecall.FLUSH));
   }
 }

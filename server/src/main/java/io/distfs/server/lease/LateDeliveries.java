@@ -24,7 +24,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,8 +43,9 @@ public final class LateDeliveries {
 
   private final MetadataState state;
   private final LongSupplier nanoClock;
-  private final SessionStatus watch;
-  private final LeaseManager desk;
+  private final SessionStatus sessions;
+  private final LeaseManager manager;
+  private final Leases leases;
   private final SystemCommands commands;
 
   /** Writers with a step in flight. */
@@ -64,11 +64,15 @@ public final class LateDeliveries {
   }
 
   public LateDeliveries(
-      MetadataContext context, SessionStatus watch, LeaseManager desk, SystemCommands commands) {
+      MetadataContext context,
+      SessionStatus sessions,
+      LeaseManager manager,
+      SystemCommands commands) {
     this.state = context.state();
     this.nanoClock = context.nanoClock();
-    this.watch = watch;
-    this.desk = desk;
+    this.sessions = sessions;
+    this.manager = manager;
+    this.leases = manager.leases();
     this.commands = commands;
     this.advancedNanos = nanoClock.getAsLong();
   }
@@ -82,19 +86,16 @@ public final class LateDeliveries {
   /** A stale session has sent a keep-alive. Returns whether it has to wait for its readers. */
   public boolean beginReturn(SessionId writer) {
     // Under the table's lock, so that the resumption which ends this return is not already past.
-    Boolean isFenced =
-        desk.leases()
-            .with(
-                table -> {
-                  try (MetaStore.Snapshot rows = state.snapshot()) {
-                    if (!isFenced(rows, writer)) {
-                      return false;
-                    }
-                  }
-                  table.staleReaders().returned(writer);
-                  return true;
-                });
-    return isFenced != null && isFenced;
+    return leases.test(
+        term -> {
+          try (MetaStore.Snapshot rows = state.snapshot()) {
+            if (!isFenced(rows, writer)) {
+              return false;
+            }
+          }
+          term.table.staleReaders.returned(writer);
+          return true;
+        });
   }
 
   private static boolean isFenced(MetaStore.Snapshot rows, SessionId session) {
@@ -137,18 +138,13 @@ public final class LateDeliveries {
   }
 
   private void update(Consumer<StaleReaders> change) {
-    desk.leases()
-        .with(
-            table -> {
-              change.accept(table.staleReaders());
-              return null;
-            });
+    leases.run(term -> change.accept(term.table.staleReaders));
   }
 
   /** Follows each round of the {@link LeaseManager}, on one thread at a time. */
   public void run() {
     Map<SessionId, Set<SessionId>> waiting =
-        desk.leases().with(table -> table.staleReaders().takeWaiting());
+        leases.with(term -> term.table.staleReaders.takeWaiting());
     if (waiting == null) {
       return;
     }
@@ -162,12 +158,12 @@ public final class LateDeliveries {
 
   /** The readers flush first: what they changed before the read cannot depend on it. */
   private void recordReaders(SessionId writer, Set<SessionId> waiting) {
-    if (watch.isStale(writer) && busy.add(writer)) {
+    if (sessions.isStale(writer) && busy.add(writer)) {
       List<SessionId> readers = waiting.stream().limit(Mutation.LateDelivery.READERS_MAX).toList();
       LOG.info("sessions {} read without the unsent changes of stale session {}", readers, writer);
       var _ =
           Scheduler.current()
-              .completeOnTimeout(desk.flush(waiting::contains), Set.of(), READER_FLUSH_MAX)
+              .completeOnTimeout(manager.flush(waiting::contains), Set.of(), READER_FLUSH_MAX)
               .whenComplete(
                   (_, _) -> propose(new Mutation.LateDelivery(Step.READ, writer, readers)));
     }
@@ -180,7 +176,7 @@ public final class LateDeliveries {
       Set<SessionId> writers = LateDeliveryTable.missed(rows);
       flushes.keySet().retainAll(writers);
       isDone = writers.isEmpty();
-      skipped.addAll(watch.revoked());
+      skipped.addAll(sessions.revoked());
       writers.stream()
           .filter(writer -> !skipped.contains(writer))
           .forEach(writer -> advance(rows, writer));
@@ -200,8 +196,8 @@ public final class LateDeliveries {
       LOG.info(
           "ending stale session {}: another client has missed its unsent changes, and has changed or locked files since",
           writer);
-      watch.abandoned(writer);
-    } else if (holds(table -> table.staleReaders().hasReturned(writer))) {
+      sessions.abandoned(writer);
+    } else if (leases.test(term -> term.table.staleReaders.hasReturned(writer))) {
       advanceReturn(rows, writer);
     }
   }
@@ -209,20 +205,20 @@ public final class LateDeliveries {
   private void advanceReturn(MetaStore.Snapshot rows, SessionId writer) {
     boolean haveFlushed = hasFlushed(rows, writer);
     boolean mayResume =
-        holds(
-            table -> {
+        leases.test(
+            term -> {
               boolean isReady =
-                  table.staleReaders().hasReturned(writer)
-                      && table.recallStaleReaders(writer, nanoClock.getAsLong())
+                  term.table.staleReaders.hasReturned(writer)
+                      && term.table.recallStaleReaders(writer, nanoClock.getAsLong())
                       && haveFlushed;
               if (isReady) {
-                table.staleReaders().close(writer);
+                term.table.staleReaders.close(writer);
               }
               return isReady;
             });
     if (mayResume) {
       begin(Step.RESUME, writer);
-    } else if (holds(table -> !table.contended(writer::equals).isEmpty())) {
+    } else if (leases.test(term -> !term.contention.contended(writer::equals).isEmpty())) {
       // A reader's flush or release may be waiting for this very change.
       begin(Step.CONFLICT, writer);
     }
@@ -233,7 +229,7 @@ public final class LateDeliveries {
       MetaStore.Snapshot rows, SessionId writer) {
     Set<SessionId> readers = LateDeliveryTable.readersOf(rows, writer);
     Set<SessionId> stale = new StateFacts(rows).staleSessions().keySet();
-    return desk.flush(
+    return manager.flush(
         session ->
             !stale.contains(session)
                 && (readers.contains(session) || readers.contains(SessionId.SYSTEM)));
@@ -249,15 +245,11 @@ public final class LateDeliveries {
       flushes.put(
           writer,
           new Flush(
-              isOfReaders, isOfReaders ? flushReaders(rows, writer) : desk.flush(writer::equals)));
+              isOfReaders,
+              isOfReaders ? flushReaders(rows, writer) : manager.flush(writer::equals)));
       return false;
     }
     return flush.unflushed.isDone();
-  }
-
-  private boolean holds(Predicate<LeaseTable> condition) {
-    Boolean result = desk.leases().with(condition::test);
-    return result != null && result;
   }
 
   private void begin(Step step, SessionId writer) {
@@ -276,7 +268,7 @@ public final class LateDeliveries {
                   if (failure != null) {
                     LOG.debug("{} not committed, will retry: {}", late, failure.getMessage());
                   } else if (outcome.errno() == Errno.OK) {
-                    desk.lookSoon();
+                    manager.requestRound();
                   }
                 });
   }

@@ -3,15 +3,16 @@ package io.distfs.server.lease;
 import io.distfs.server.lease.LeaseHolders.Holder;
 import io.distfs.server.lease.LeaseHolders.Usage;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.AwaitRecall;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
  * Bounds the lease table: it recalls the leases that clients have evicted and, when the table is
- * nearly full, those of the largest holders. Confined to the lock of its {@link LeaseTable}.
+ * nearly full, those of the largest holders. Not thread-safe.
  */
 final class LeaseBudget {
   /** Recalls start at this part of a limit, so that grants seldom have to stop. */
@@ -31,9 +32,10 @@ final class LeaseBudget {
   static final int OPEN_RECALLS_MAX = 32_768;
 
   private final Limits limits;
-  private final Collection<LeaseSession> sessions;
+  private final LeaseSessions sessions;
+  private final LeaseTable table;
   private final LeaseHolders holders;
-  private final Outbox outbox;
+  private final RecallOutbox outbox;
 
   /** Those at the last tick, and the optional ones since. */
   private long openRecalls;
@@ -45,32 +47,36 @@ final class LeaseBudget {
     static final Limits OF_HEAP = new Limits(1 << 30, Runtime.getRuntime().maxMemory() / 100 * 18);
   }
 
-  LeaseBudget(
-      Limits limits, Collection<LeaseSession> sessions, LeaseHolders holders, Outbox outbox) {
+  LeaseBudget(Limits limits, LeaseSessions sessions, LeaseTable table) {
     this.limits = limits;
     this.sessions = sessions;
-    this.holders = holders;
-    this.outbox = outbox;
+    this.table = table;
+    this.holders = table.holders;
+    this.outbox = table.outbox;
   }
 
-  boolean hasRoomFor(LeaseSession session) {
+  boolean hasSpaceFor(LeaseSession session) {
     double fill = fill(holders.total());
     if (session.isReadOnly) {
       return fill < 1 && fill(holders.readOnly()) < READ_ONLY_SHARE;
     }
     return fill < 1
-        || (fill < 1 + RESERVE && fill(session.holder.usage) < RESERVE / sessions.size());
+        || (fill < 1 + RESERVE && fill(session.readLeases.usage) < RESERVE / sessions.all().size());
   }
 
-  /** See {@link LeaseTable#evicted}. */
-  boolean evicted(LeaseSession session, List<InodeId> inodes, long nowNanos) {
+  /** Recalls leases that a session no longer uses; false if it has to report them again later. */
+  boolean evicted(SessionId id, List<InodeId> inodes, long nowNanos) {
+    LeaseSession session = sessions.get(id);
+    if (session == null) {
+      return true;
+    }
     if (openRecalls >= OPEN_RECALLS_MAX) {
       return false;
     }
     long before = outbox.count();
     for (InodeId inode : inodes) {
-      if (holders.has(inode, session.holder)) {
-        outbox.recall(session, inode, AwaitRecall.Kind.DROP, nowNanos);
+      if (holders.has(inode, session.readLeases)) {
+        outbox.recall(id, inode, AwaitRecall.Kind.DROP, nowNanos);
       }
     }
     openRecalls += outbox.count() - before;
@@ -78,9 +84,18 @@ final class LeaseBudget {
     return true;
   }
 
-  /** Recalls leases that no change waits for yet; false if too many recalls are open. */
-  boolean recallEarly(List<LeaseSession> readers, InodeId inode, long nowNanos) {
-    if (openRecalls >= OPEN_RECALLS_MAX) {
+  /**
+   * Recalls the read leases of others on an inode that a session may change soon. As that is a
+   * guess, it leaves writers and late sessions alone, and the policy does not hear of it.
+   *
+   * @return whether a release is worth waiting for
+   */
+  boolean recallEarly(SessionId by, InodeId inode, long nowNanos) {
+    List<SessionId> readers = table.readers(by, inode, false);
+    if (readers.isEmpty()
+        || table.writers.other(by, inode) != null
+        || readers.stream().anyMatch(reader -> sessions.isLate(reader, nowNanos))
+        || openRecalls >= OPEN_RECALLS_MAX) {
       return false;
     }
     long before = outbox.count();
@@ -89,17 +104,17 @@ final class LeaseBudget {
     return true;
   }
 
-  /** The recalls that clients have asked for. */
-  long evictionCount() {
-    return evictionCount;
+  /** The recalls of this term, except those that clients have asked for. */
+  long recallCount() {
+    return outbox.count() - evictionCount;
   }
 
   void tick(long nowNanos) {
-    openRecalls = sessions.stream().mapToLong(session -> session.recalls.size()).sum();
+    openRecalls = sessions.all().stream().mapToLong(session -> session.recalls.size()).sum();
     if (fill(holders.total()) > NEARLY_FULL) {
-      recallFromLargest(sessions.stream(), nowNanos);
+      recallFromLargest(sessions.all().stream(), nowNanos);
     } else if (fill(holders.readOnly()) > NEARLY_FULL * READ_ONLY_SHARE) {
-      recallFromLargest(sessions.stream().filter(session -> session.isReadOnly), nowNanos);
+      recallFromLargest(sessions.all().stream().filter(session -> session.isReadOnly), nowNanos);
     }
   }
 
@@ -107,13 +122,14 @@ final class LeaseBudget {
   private void recallFromLargest(Stream<LeaseSession> among, long nowNanos) {
     List<Holder> largest =
         among
-            .flatMap(session -> Stream.of(session.holder, session.contentHolder))
+            .flatMap(session -> Stream.of(session.readLeases, session.contentLeases))
             .sorted(Comparator.comparingDouble(holder -> -fill(holder.usage)))
             .limit(HOLDERS_PER_TICK)
             .toList();
     for (Holder holder : largest) {
       if (fill(holder.usage) > fill(largest.getFirst().usage) / 2) {
-        for (InodeId inode : holders.next(holder, WINDOW - holder.session.recalls.size())) {
+        int open = Objects.requireNonNull(sessions.get(holder.session)).recalls.size();
+        for (InodeId inode : holders.next(holder, WINDOW - open)) {
           outbox.recall(holder.session, inode, AwaitRecall.Kind.DROP, nowNanos);
         }
       }

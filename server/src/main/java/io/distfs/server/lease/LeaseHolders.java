@@ -1,6 +1,7 @@
 package io.distfs.server.lease;
 
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.id.SessionId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -45,15 +46,17 @@ final class LeaseHolders {
 
   /** The leases of one kind of one session. */
   static final class Holder {
-    final LeaseSession session;
+    final SessionId session;
     final Usage usage = new Usage();
+    private final boolean isReadOnly;
     private final NavigableMap<Long, Slice> slices = new TreeMap<>();
 
     /** Where {@link LeaseHolders#next} continues. */
     private long cursor;
 
-    Holder(LeaseSession session) {
+    Holder(SessionId session, boolean isReadOnly) {
       this.session = session;
+      this.isReadOnly = isReadOnly;
     }
   }
 
@@ -172,7 +175,7 @@ final class LeaseHolders {
   private Slice newSlice(long key, Holder holder) {
     Range range = ranges.get(key);
     if (range == null) {
-      range = new Range(key, holder.session.isReadOnly, new ArrayList<>(1));
+      range = new Range(key, holder.isReadOnly, new ArrayList<>(1));
       ranges.put(range.key, range);
       charge(range.isReadOnly, 0, OVERHEAD_BYTES);
     }
@@ -215,7 +218,7 @@ final class LeaseHolders {
 
   private void charge(Holder holder, long leases, long bytes) {
     holder.usage.add(leases, bytes);
-    charge(holder.session.isReadOnly, leases, bytes);
+    charge(holder.isReadOnly, leases, bytes);
   }
 
   private void charge(boolean isReadOnly, long leases, long bytes) {

@@ -6,6 +6,7 @@ import io.distfs.rules.query.StoredUsage;
 import io.distfs.rules.row.LateDeliveryTable;
 import io.distfs.rules.row.MetaStore;
 import io.distfs.rules.row.Written;
+import io.distfs.server.metadata.AdmittedCommand;
 import io.distfs.server.metadata.Batcher;
 import io.distfs.server.metadata.MetadataContext;
 import io.distfs.server.metadata.MetadataState;
@@ -14,31 +15,38 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
+import io.distfs.shared.message.AwaitRecall;
 import io.distfs.shared.message.AwaitedMount;
 import io.distfs.shared.message.Command;
+import io.distfs.shared.message.Generation;
+import io.distfs.shared.message.LeasedKeepAlive;
+import io.distfs.shared.message.LeasesEvicted;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
+import io.distfs.shared.message.Recalled;
 import io.distfs.shared.message.Result;
+import io.distfs.shared.route.Call;
 import io.distfs.shared.transport.Responder;
-import java.util.Collection;
-import java.util.Comparator;
+import io.distfs.shared.wire.CommandCodec;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * All that a leader does about leases: the table, who is held up at the gate, and who waits to be
- * told. When anything changes for those, one round looks at all of them. Thread-safe.
+ * The leader's entry point for leases. It keeps the table in step with the log and with the reports
+ * of clients. Whenever that may unblock a request, a round retries all that wait. Thread-safe;
+ * never blocks.
  */
 public final class LeaseManager implements SystemCommands.Gate {
   private static final Logger LOG = LoggerFactory.getLogger(LeaseManager.class);
@@ -47,32 +55,46 @@ public final class LeaseManager implements SystemCommands.Gate {
   private final Executor executor;
   private final LongSupplier nanoClock;
   private final Predicate<SessionId> isStale;
+  private final Supplier<GrantPolicy> policies;
   private final LeaseTimes times;
   private final Leases leases;
-  private final RecallSender line;
+  private final LeaseInspection inspection;
+  private final RecallSender sender;
   private final DelegationRecalls delegations;
-  private final ChangeGate gate;
-  private final QueryGate questions;
+  private final ChangeGate changes;
+  private final QueryGate queries;
+  private final ReleaseWaits releases;
   private final FlushBarrier barrier;
 
-  /** Reasons for a round that no round has seen yet; one is on its way unless it is 0. */
-  private final AtomicInteger reasons = new AtomicInteger();
+  /** Requests for a round that no round has served yet. One is running or queued unless it is 0. */
+  private final AtomicInteger roundRequests = new AtomicInteger();
 
   private volatile List<AwaitedMount> awaited = List.of();
   private volatile Runnable afterRound = () -> {};
 
-  /** What is let in goes to the batcher; rounds run on an executor, which may reject. */
-  public LeaseManager(MetadataContext context, Batcher batcher, Predicate<SessionId> isStale) {
+  /**
+   * Admitted commands go to the batcher. Rounds run on the context's pool for keep-alives.
+   *
+   * @param policies makes the policy of each term
+   */
+  public LeaseManager(
+      MetadataContext context,
+      Batcher batcher,
+      Predicate<SessionId> isStale,
+      Supplier<GrantPolicy> policies) {
     this.state = context.state();
     this.executor = context.keepAlives();
     this.nanoClock = context.nanoClock();
     this.isStale = isStale;
+    this.policies = policies;
     this.times = LeaseTimes.of(context.session());
-    this.leases = new Leases(state::appliedIndex, isStale);
-    this.line = new RecallSender(leases);
-    this.delegations = new DelegationRecalls(context, leases, line, isStale, batcher);
-    this.gate = new ChangeGate(context, leases, delegations, batcher, this::lookSoon);
-    this.questions = new QueryGate(leases, this::lookSoon);
+    this.leases = new Leases(state::appliedIndex);
+    this.inspection = new LeaseInspection(context, leases, isStale);
+    this.sender = new RecallSender(leases);
+    this.delegations = new DelegationRecalls(context, leases, sender, isStale, batcher);
+    this.changes = new ChangeGate(context, leases, delegations, batcher, this::requestRound);
+    this.queries = new QueryGate(leases, nanoClock, this::requestRound);
+    this.releases = new ReleaseWaits(leases, nanoClock, this::requestRound);
     this.barrier = new FlushBarrier(leases);
     state.onApplied(this::applied);
     state.onApplied((_, _) -> recallForQuotas(state.quotaRecalls()));
@@ -87,46 +109,28 @@ public final class LeaseManager implements SystemCommands.Gate {
     return leases;
   }
 
-  public RecallSender line() {
-    return line;
+  public LeaseInspection inspection() {
+    return inspection;
   }
 
   public DelegationRecalls delegations() {
     return delegations;
   }
 
-  public ChangeGate gate() {
-    return gate;
+  public ChangeGate changes() {
+    return changes;
   }
 
-  public QueryGate questions() {
-    return questions;
+  public QueryGate queries() {
+    return queries;
+  }
+
+  public ReleaseWaits releases() {
+    return releases;
   }
 
   public LeaseTimes times() {
     return times;
-  }
-
-  @Override
-  public void enter(Mutation mutation, Responder responder) {
-    gate.enterOwn(mutation, responder);
-  }
-
-  @Override
-  public boolean hasLateWriter(List<InodeId> inodes) {
-    return hasLateWriter(new Told(SessionId.SYSTEM, inodes, 0));
-  }
-
-  @Override
-  public CompletableFuture<List<AwaitedMount>> flushMounts() {
-    return flush(_ -> true).thenApply(sessions -> describe(sessions, late()));
-  }
-
-  /** As {@link #flushMounts} for the sessions that pass a filter. */
-  public CompletableFuture<Set<SessionId>> flush(Predicate<SessionId> scope) {
-    CompletableFuture<Set<SessionId>> unflushed = barrier.request(scope);
-    lookSoon();
-    return unflushed;
   }
 
   /**
@@ -137,192 +141,197 @@ public final class LeaseManager implements SystemCommands.Gate {
     return awaited;
   }
 
-  private List<AwaitedMount> findAwaited() {
-    Map<SessionId, Long> late = late();
-    return describe(late.keySet().stream().filter(isStale.negate()).toList(), late);
+  @Override
+  public void enter(Mutation mutation, Responder responder) {
+    Command command = Command.system(mutation);
+    var admitted =
+        new AdmittedCommand(
+            command, mutation, CommandCodec.encode(command), UnaryOperator.identity());
+    changes.enter(admitted, responder, false, nanoClock.getAsLong());
   }
 
-  /** By how many nanoseconds sessions are late that may hold others up. */
-  private Map<SessionId, Long> late() {
-    Map<SessionId, Long> late = leases.with(table -> table.awaited(nanoClock.getAsLong()));
-    return late == null ? Map.of() : late;
+  @Override
+  public boolean hasLateWriter(SessionId by, List<InodeId> inodes) {
+    return changes.hasLateWriter(by, inodes);
   }
 
-  /** The first {@link AwaitedMount#COUNT_MAX} of these sessions, the stale ones last. */
-  private List<AwaitedMount> describe(
-      Collection<SessionId> sessions, Map<SessionId, Long> lateNanos) {
-    if (sessions.isEmpty()) {
-      return List.of();
+  @Override
+  public CompletableFuture<List<AwaitedMount>> flushMounts() {
+    return flush(_ -> true).thenApply(left -> inspection.describe(left, inspection.late()));
+  }
+
+  /** As {@link #flushMounts} for the sessions that pass a filter. */
+  CompletableFuture<Set<SessionId>> flush(Predicate<SessionId> scope) {
+    CompletableFuture<Set<SessionId>> unflushed = barrier.request(scope);
+    requestRound();
+    return unflushed;
+  }
+
+  /** The leases that go with a query's response. */
+  public GrantedLeases grant(ReadSet read) {
+    GrantedLeases granted =
+        leases.getOr(
+            GrantedLeases.NOTHING,
+            term -> {
+              ReadSet selected = term.grantor.selectForQuery(read, nanoClock.getAsLong());
+              return new GrantedLeases(
+                  term.sessions.generation(read.session()), leases.grantRead(term, selected));
+            });
+    if (!changes.isIdle()) {
+      requestRound(); // a change may have yielded to this query
     }
+    return granted;
+  }
+
+  /** See {@link LeaseSessions#keepAlive}; also null if this server does not lead. */
+  public @Nullable Generation keepAlive(LeasedKeepAlive request, boolean isReadOnly) {
+    SessionId id = request.session();
+    return leases.with(
+        term -> {
+          term.clean(id, request.clean());
+          Generation current =
+              term.sessions.keepAlive(id, request.generation(), isReadOnly, nanoClock.getAsLong());
+          if (request.takesContentLeases()) {
+            Objects.requireNonNull(term.sessions.get(id)).takesContentLeases = true;
+          }
+          return current;
+        });
+  }
+
+  /** Responds when the session has a lease to release, or after a while. */
+  public void awaitRecall(SessionId session, Call<AwaitRecall.Reply> call) {
+    sender.add(session, call, nanoClock.getAsLong());
+    requestRound();
+  }
+
+  /** Releases recalled leases. Returns whether a request may have waited for one. */
+  public boolean released(Recalled report) {
+    return leases.test(
+        term -> {
+          boolean hadOpenRecalls = term.table.outbox.hasOpen(report.session());
+          term.table.released(report.session(), report.done(), nanoClock.getAsLong());
+          return hadOpenRecalls;
+        });
+  }
+
+  /** See {@link LeaseBudget#evicted}. */
+  public boolean evicted(LeasesEvicted report) {
+    return leases.getOr(
+        true,
+        term -> term.budget.evicted(report.session(), report.inodes(), nanoClock.getAsLong()));
+  }
+
+  /** This server begins to lead. Of the earlier leases it knows only what the state records. */
+  public void began(long termNumber) {
     try (MetaStore.Snapshot snapshot = state.snapshot()) {
       StateFacts facts = new StateFacts(snapshot);
-      return sessions.stream()
-          .sorted(Comparator.comparing(isStale::test).thenComparing(Comparator.naturalOrder()))
-          .flatMap(session -> Stream.ofNullable(facts.session(session)))
-          .limit(AwaitedMount.COUNT_MAX)
-          .map(
-              one ->
-                  new AwaitedMount(
-                      one.session(),
-                      one.client(),
-                      TimeUnit.NANOSECONDS.toMillis(lateNanos.getOrDefault(one.session(), 0L))))
-          .toList();
-    }
-  }
-
-  /** This server begins to lead; what sessions believe is what another leader has told them. */
-  public void began(long term) {
-    try (MetaStore.Snapshot snapshot = state.snapshot()) {
-      StateFacts facts = new StateFacts(snapshot);
-      Collection<SessionId> before = facts.leaseTakers();
-      LeaseTable table =
-          new LeaseTable(term, facts.appliedIndex(), before, times, nanoClock.getAsLong());
+      long now = nanoClock.getAsLong();
+      var sessions = new LeaseSessions(termNumber, facts.leaseTakers(), times, isStale, now);
+      var term =
+          new TermLeases(
+              sessions, facts.appliedIndex(), policies.get(), LeaseBudget.Limits.OF_HEAP, now);
       List<Written> rows = facts.written();
-      for (Written one : rows) {
-        table.written(one.session(), one.sequence(), one.inodes());
-      }
+      rows.forEach(row -> term.table.writers.add(row.session(), row.sequence(), row.inodes()));
       if (new StoredUsage(snapshot).hasQuotas()) { // the last leader's recalls may have been lost
-        table.revokeWriters(rows, nanoClock.getAsLong());
+        term.revocations.revokeAll(rows, nanoClock.getAsLong());
       }
-      LateDeliveryTable.enabled(snapshot).forEach(table.staleReaders()::enable);
-      leases.become(table);
+      LateDeliveryTable.enabled(snapshot).forEach(term.table.staleReaders::enable);
+      leases.replace(term);
     }
   }
 
-  /** It leads no more: all who wait here are to ask the next leader. */
+  /** This server no longer leads: all waiting requests are redirected. */
   public void ended() {
-    leases.become(null);
+    leases.replace(null);
     awaited = List.of();
-    line.redirectAll();
-    questions.redirectAll();
-    lookSoon(); // those at the gate find no table, and are redirected
+    releases.redirectAll();
+    sender.redirectAll();
+    queries.redirectAll();
+    requestRound(); // the commands at the gate find no table, and are redirected in their order
   }
 
   private void applied(List<Command> commands, List<Outcome> outcomes) {
     for (int i = 0; i < commands.size(); i++) {
-      if (outcomes.get(i).errno() == Errno.OK) {
-        switch (commands.get(i).mutation()) {
-          case Mutation.CloseSession _ -> end(commands.get(i).session());
+      Command command = commands.get(i);
+      Outcome outcome = outcomes.get(i);
+      if (outcome.errno() == Errno.OK) {
+        switch (command.mutation()) {
+          case Mutation.CloseSession _ -> end(command.session());
           case Mutation.ExpireSession expire -> end(expire.expired());
-          case Mutation.Delegation _ -> lookSoon();
-          case Mutation.DeleteSnapshot _ -> snapshotDeleted(outcomes.get(i).result());
-          case Mutation.Together together when together.flush() -> flushed(commands.get(i));
+          case Mutation.Delegation _ -> requestRound();
+          case Mutation.DeleteSnapshot _ when outcome.result() instanceof Result.Granted snapshot ->
+              leases.run(term -> term.deletedSnapshots.add(snapshot.first()));
+          case Mutation.Together together when together.flush() ->
+              leases.run(term -> flushed(term, command));
           default -> {}
         }
       }
     }
   }
 
-  private void snapshotDeleted(Result result) {
-    if (result instanceof Result.Granted snapshot) {
-      leases.with(
-          table -> {
-            table.snapshotDeleted(snapshot.first());
-            return null;
-          });
+  private void flushed(TermLeases term, Command command) {
+    Written written = state.written(command.session(), command.sequence());
+    if (written != null) {
+      term.grantor.flushed(written, state.appliedIndex());
     }
-  }
-
-  private void recallForQuotas(QuotaRecalls recalls) {
-    if (recalls.all() || !recalls.inodes().isEmpty()) {
-      leases.with(
-          table -> {
-            if (recalls.all()) {
-              table.revokeWriters(state.written(), nanoClock.getAsLong());
-            } else {
-              table.recallWriters(recalls.inodes(), nanoClock.getAsLong());
-            }
-            return null;
-          });
-      lookSoon();
-    }
-  }
-
-  private void flushed(Command command) {
-    leases.with(
-        table -> {
-          Written written = state.written(command.session(), command.sequence());
-          if (written != null) {
-            table.flushed(
-                new Told(written.session(), written.inodes(), state.appliedIndex()),
-                written.sequence());
-          }
-          return null;
-        });
   }
 
   private void end(SessionId session) {
-    leases.with(
-        table -> {
-          table.end(session);
-          return null;
-        });
-    line.end(session);
-    lookSoon();
+    leases.run(term -> term.end(session));
+    sender.end(session);
+    requestRound();
   }
 
-  /** What a session may believe of what an answer tells. */
-  public GrantedLeases granted(Told told) {
-    GrantedLeases granted =
-        leases.with(
-            table -> {
-              long now = nanoClock.getAsLong();
-              return new GrantedLeases(
-                  table.generation(told.session()),
-                  leases.look(table, table.worthLeasing(told, now), now));
-            });
-    if (!gate.isIdle()) {
-      lookSoon(); // a change may have given way to this
+  private void recallForQuotas(QuotaRecalls recalls) {
+    if (recalls.all()) {
+      leases.run(term -> term.revocations.revokeAll(state.written(), nanoClock.getAsLong()));
+      requestRound();
+    } else if (!recalls.inodes().isEmpty()) {
+      leases.run(term -> term.revocations.downgrade(recalls.inodes(), nanoClock.getAsLong()));
+      requestRound();
     }
-    return granted == null ? GrantedLeases.NOTHING : granted;
   }
 
-  /** See {@link LeaseTable#hasLateWriter}. */
-  public boolean hasLateWriter(Told told) {
-    Boolean late =
-        leases.with(
-            table -> table.hasLateWriter(told.session(), told.inodes(), nanoClock.getAsLong()));
-    return late != null && late;
-  }
-
-  /** Several times a second: time has passed. */
+  /** To be called several times a second. */
   public void tick() {
     long now = nanoClock.getAsLong();
-    List<SessionId> lapsed = leases.with(table -> table.tick(now));
-    if (lapsed != null && !lapsed.isEmpty()) {
-      LOG.info("read leases of sessions {} expired: no keep-alive", lapsed);
+    List<SessionId> expired = leases.getOr(List.of(), term -> term.tick(now));
+    if (!expired.isEmpty()) {
+      LOG.info("read leases of sessions {} expired: no keep-alive", expired);
     }
-    line.endPeriods(now);
+    sender.expire(now);
     delegations.tick();
-    lookSoon();
-    awaited = findAwaited();
+    requestRound();
+    awaited = inspection.awaited();
   }
 
-  /** Has one more round looked at those who wait, on another thread. */
-  public void lookSoon() {
-    if (reasons.getAndIncrement() == 0) {
+  /** Has a round retry the waiting requests and send the due recalls, on another thread. */
+  public void requestRound() {
+    if (roundRequests.getAndIncrement() == 0) {
       try {
-        executor.execute(this::look);
+        executor.execute(this::runRounds);
       } catch (RejectedExecutionException | OutOfMemoryError e) {
-        reasons.set(0); // too much to do, or no thread: the next tick tries again
+        roundRequests.set(0); // the pool is full, or has no thread: the next tick tries again
       }
     }
   }
 
-  private void look() {
+  private void runRounds() {
     try {
-      int seen;
+      int served;
       do {
-        seen = reasons.get();
-        gate.look();
-        barrier.look(nanoClock.getAsLong());
-        line.look(nanoClock.getAsLong());
-        questions.look(nanoClock.getAsLong());
+        served = roundRequests.get();
+        changes.retry();
+        barrier.advance(nanoClock.getAsLong());
+        long now = nanoClock.getAsLong();
+        releases.retry(now);
+        sender.sendDue(now);
+        queries.retry(nanoClock.getAsLong());
         afterRound.run();
-      } while (reasons.addAndGet(-seen) > 0);
+      } while (roundRequests.addAndGet(-served) > 0);
     } catch (FsException e) {
       LOG.warn("cannot process lease waiters: {}", e.getMessage());
-      reasons.set(0); // the next tick tries again
+      roundRequests.set(0); // the next tick tries again
     }
   }
 }

@@ -2,40 +2,41 @@ package io.distfs.server.lease;
 
 import io.distfs.shared.id.SessionId;
 
-/** A session that takes leases, as its leader knows it. Not thread-safe. */
+/** What the leader knows of one session that takes leases. Not thread-safe. */
 final class LeaseSession {
   final SessionId id;
   final boolean isReadOnly;
-  final Recalls recalls = new Recalls();
+  final OpenRecalls recalls = new OpenRecalls();
+  final LeaseHolders.Holder readLeases;
 
-  /** Its read leases. */
-  final LeaseHolders.Holder holder = new LeaseHolders.Holder(this);
-
-  /** As {@link #holder} for its content leases, which cover a file's bytes but no attributes. */
-  final LeaseHolders.Holder contentHolder = new LeaseHolders.Holder(this);
+  /** They cover a file's bytes but no attributes. */
+  final LeaseHolders.Holder contentLeases;
 
   boolean takesContentLeases;
+  long keepAliveNanos;
 
-  int lapses;
-  long heardNanos;
+  /** Its read leases have expired, and no keep-alive has come since. */
+  boolean isExpired;
+
+  /** Each expiry begins a new generation. */
+  int expiryCount;
 
   /** It has released the write leases of its commands up to this sequence. */
-  long clean;
+  long cleanSequence;
 
   /** How many flush requests it has confirmed. */
-  long flushes;
+  long flushCount;
 
-  /** Its leases have lapsed, and it was not heard since. */
-  boolean silent;
-
-  LeaseSession(SessionId id, boolean isReadOnly, long heardNanos) {
-    this.isReadOnly = isReadOnly;
+  LeaseSession(SessionId id, boolean isReadOnly, long keepAliveNanos) {
     this.id = id;
-    this.heardNanos = heardNanos;
+    this.isReadOnly = isReadOnly;
+    this.readLeases = new LeaseHolders.Holder(id, isReadOnly);
+    this.contentLeases = new LeaseHolders.Holder(id, isReadOnly);
+    this.keepAliveNanos = keepAliveNanos;
   }
 
-  /** For how long it has been silent, or has owed a lease. */
+  /** The age of its last keep-alive or of its oldest open recall, whichever is greater. */
   long lateNanos(long nowNanos) {
-    return Math.max(nowNanos - heardNanos, recalls.owedNanos(nowNanos));
+    return Math.max(nowNanos - keepAliveNanos, recalls.oldestNanos(nowNanos));
   }
 }

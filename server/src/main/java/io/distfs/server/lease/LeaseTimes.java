@@ -3,19 +3,19 @@ package io.distfs.server.lease;
 import java.time.Duration;
 
 /**
- * How long leases last without a word.
+ * How long read leases last without a keep-alive.
  *
- * @param believedNanos for so long a session believes them, counted from when it sent the last sign
- *     of life that was answered
- * @param lapseNanos for so long the leader respects them, counted from when it heard that one; a
- *     quarter more, so that clocks may run differently
+ * @param validNanos the client uses them for this long after it sent its last acknowledged
+ *     keep-alive
+ * @param expiryNanos the leader respects them for this long after it received that one; a quarter
+ *     more, so that clocks may run at different rates
  */
-public record LeaseTimes(long believedNanos, long lapseNanos) {
-  private static final Duration LAPSE = Duration.ofSeconds(10);
+public record LeaseTimes(long validNanos, long expiryNanos) {
+  private static final Duration EXPIRY_MAX = Duration.ofSeconds(10);
 
-  /** Those that go with this time-out of sessions: leases end well before the session does. */
+  /** The times for a session timeout: leases expire well before the session does. */
   public static LeaseTimes of(Duration session) {
-    long lapse = Math.min(LAPSE.toNanos(), session.toNanos() / 2);
-    return new LeaseTimes(lapse / 5 * 4, lapse);
+    long expiry = Math.min(EXPIRY_MAX.toNanos(), session.toNanos() / 2);
+    return new LeaseTimes(expiry / 5 * 4, expiry);
   }
 }

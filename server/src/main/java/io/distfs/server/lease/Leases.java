@@ -7,143 +7,163 @@ import io.distfs.shared.message.Lease;
 import io.distfs.shared.runtime.Scheduler;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link LeaseTable} of the term in which this server leads, for many threads. What was begun
- * with the table of one term ends with that one, or not at all. Thread-safe.
+ * The {@link TermLeases} of the term in which this server leads, behind their lock. Thread-safe.
  *
- * <p>As long as nobody takes leases, changes go by without a look at the table, and are only
- * counted. Once somebody does, no lease is given before those under way have landed, nor of what
- * was read before.
+ * <p>While no session takes leases, changes bypass the table and are only counted. Once one does,
+ * no lease is granted until those untracked changes are applied, nor on what was read before that.
  */
 public final class Leases {
   private final LongSupplier appliedIndex;
-  private final Predicate<SessionId> isStale;
   private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
-  private @Nullable LeaseTable table;
+  private @Nullable TermLeases current;
 
-  /** From this log index on the table has seen all changes; null if it is not known yet. */
+  /** The log index from which the table has tracked all changes; null if it is not known yet. */
   @GuardedBy("lock")
-  private @Nullable Long seenFrom;
+  private @Nullable Long trackedFrom;
 
-  private volatile boolean quiet;
+  private volatile boolean isUnused;
 
-  /** Changes under way that the table has not seen; a counter for each term. */
-  private volatile AtomicInteger unseen = new AtomicInteger();
+  /** Changes in flight that have bypassed the table. Each term has its own counter. */
+  private volatile AtomicInteger untracked = new AtomicInteger();
 
-  /** Changes under way that looked names up while unseen ones may have changed just those. */
-  private volatile AtomicInteger misled = new AtomicInteger();
+  /** Changes in flight that looked up directory entries which untracked ones may have changed. */
+  private volatile AtomicInteger uncertain = new AtomicInteger();
 
-  Leases(LongSupplier appliedIndex, Predicate<SessionId> isStale) {
+  Leases(LongSupplier appliedIndex) {
     this.appliedIndex = appliedIndex;
-    this.isStale = isStale;
   }
 
-  boolean isStale(SessionId session) {
-    return isStale.test(session);
-  }
-
-  /** This server begins to lead, with a table of its own; or leads no more, with none. */
-  void become(@Nullable LeaseTable next) {
+  /** This server begins a term; null if it no longer leads. */
+  void replace(@Nullable TermLeases next) {
     lock.lock();
     try {
-      table = next;
-      quiet = false;
-      seenFrom = null;
-      unseen = new AtomicInteger();
-      misled = new AtomicInteger();
+      current = next;
+      isUnused = false;
+      trackedFrom = null;
+      untracked = new AtomicInteger();
+      uncertain = new AtomicInteger();
     } finally {
       lock.unlock();
     }
   }
 
-  /** Whether nobody takes leases, nor may have changed anything. */
-  boolean isQuiet() {
-    return quiet;
+  /** See {@link TermLeases#isUnused}. */
+  boolean isUnused() {
+    return isUnused;
   }
 
-  /** Does some short work that waits for nothing; null if this server does not lead. */
-  public <T> @Nullable T with(Function<LeaseTable, @Nullable T> work) {
+  /** Does short work that never blocks, under the lock; null if this server does not lead. */
+  <T> @Nullable T with(Function<TermLeases, @Nullable T> work) {
     lock.lock();
     try {
-      LeaseTable now = table;
-      if (now == null) {
+      TermLeases term = current;
+      if (term == null) {
         return null;
       }
-      T result = work.apply(now);
-      boolean nobody = now.isQuiet();
-      if (!nobody && quiet) {
-        seenFrom = null;
+      T result = work.apply(term);
+      boolean isStillUnused = term.isUnused();
+      if (isUnused && !isStillUnused) {
+        trackedFrom = null;
       }
-      quiet = nobody;
+      isUnused = isStillUnused;
       return result;
     } finally {
       lock.unlock();
     }
   }
 
+  /** As {@link #with}, with the result for a server that does not lead. */
+  <T> T getOr(T fallback, Function<TermLeases, T> work) {
+    return Objects.requireNonNullElse(with(work), fallback);
+  }
+
+  /** As {@link #with}; false if this server does not lead. */
+  boolean test(Predicate<TermLeases> condition) {
+    return getOr(false, condition::test);
+  }
+
+  /** As {@link #with}, without a result. */
+  void run(Consumer<TermLeases> work) {
+    with(
+        term -> {
+          work.accept(term);
+          return null;
+        });
+  }
+
   /**
-   * Counts a change that need not be seen.
+   * Counts a change that may bypass the table.
    *
-   * @return the counter, to be counted down when the change has landed or certainly never will;
-   *     null if the table has to see it
+   * @return the counter to decrement once the change is applied, or certainly never will be; null
+   *     if the table has to track the change
    */
-  @Nullable AtomicInteger passUnseen() {
-    AtomicInteger counter = unseen;
-    counter.incrementAndGet(); // first: whoever ends the quiet looks at the counter after that
-    if (quiet && counter.equals(unseen)) { // the very one: a new term has its own
+  @Nullable AtomicInteger countUntracked() {
+    AtomicInteger counter = untracked;
+    counter.incrementAndGet(); // first: a grant reads the counter after it has cleared isUnused
+    if (isUnused && counter.equals(untracked)) { // otherwise a new term has begun
       return counter;
     }
     counter.decrementAndGet();
     return null;
   }
 
-  /** As {@link #passUnseen}, of a change that the table sees and that looks names up. */
-  @Nullable AtomicInteger countMisled() {
-    if (unseen.get() == 0) {
+  /** As {@link #countUntracked}, for a tracked change that has looked up directory entries. */
+  @Nullable AtomicInteger countUncertain() {
+    if (untracked.get() == 0) {
       return null;
     }
-    AtomicInteger counter = misled;
+    AtomicInteger counter = uncertain;
     counter.incrementAndGet();
     return counter;
   }
 
-  public long leaseCount() {
-    return Objects.requireNonNullElse(with(LeaseTable::leaseCount), 0);
+  private boolean tracksAllInFlight() {
+    return untracked.get() == 0 && uncertain.get() == 0;
   }
 
-  public long recallCount() {
-    return Objects.requireNonNullElse(with(LeaseTable::recallCount), 0L);
+  /** As {@link LeaseTable#isCurrent}, if the table tracks all changes in flight. */
+  public boolean isCurrent(ReadSet read, Generation valid, long ledNanos) {
+    return test(term -> tracksAllInFlight() && term.table.isCurrent(read, valid, ledNanos));
   }
 
-  /** As {@link LeaseTable#isCurrent}, where the table has seen all that is under way. */
-  public boolean isCurrent(Told told, Generation sureOf, long ledNanos) {
-    Boolean current =
-        with(
-            now -> unseen.get() == 0 && misled.get() == 0 && now.isCurrent(told, sureOf, ledNanos));
-    return current != null && current;
-  }
-
-  /** As {@link LeaseTable#look}, where the table has seen all changes since that index. */
-  List<Lease> look(LeaseTable by, Told told, long nowNanos) {
+  /** As {@link Grantor#grantRead}, if the table has tracked all changes since the read. */
+  List<Lease> grantRead(TermLeases term, ReadSet read) {
     lock.lock();
     try {
-      Long from = seenFrom;
-      if (from == null && unseen.get() == 0 && misled.get() == 0) {
-        from = appliedIndex.getAsLong();
-        seenFrom = from;
+      if (trackedFrom == null && tracksAllInFlight()) {
+        trackedFrom = appliedIndex.getAsLong();
       }
-      return from == null || told.index() < from ? List.of() : by.look(told, nowNanos);
+      boolean isTracked = trackedFrom != null && read.index() >= trackedFrom;
+      return isTracked ? term.grantor.grantRead(read) : List.of();
     } finally {
       lock.unlock();
     }
+  }
+
+  /** See {@link Contention#takeContended}; null if this server does not lead. */
+  public @Nullable Set<SessionId> takeContended() {
+    return with(term -> term.contention.takeContended());
+  }
+
+  /** See {@link Contention#contended}. */
+  public List<SessionId> contended(Predicate<SessionId> filter) {
+    return getOr(List.of(), term -> term.contention.contended(filter));
+  }
+
+  /** The highest sequence that a session has reported as clean in this term, or 0. */
+  public long cleanSequence(SessionId id) {
+    return getOr(0L, term -> term.sessions.cleanSequence(id));
   }
 }

@@ -4,7 +4,6 @@ import io.distfs.server.metadata.AdmittedCommand;
 import io.distfs.server.metadata.ReadOnlyGuard;
 import io.distfs.server.metadata.Waiter;
 import io.distfs.shared.error.Errno;
-import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.AwaitLease.Wanted;
@@ -20,110 +19,101 @@ import io.distfs.shared.wire.LeaseCodec;
 import io.distfs.shared.wire.OutcomeCodec;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session's command on its way into the log, and its outcome on the way back. Confined to the
- * {@link ChangeGate} until the log has it.
+ * A command from its arrival at the {@link ChangeGate} to its response. Confined to the gate until
+ * it is submitted to the log.
  */
 final class PendingCommand implements Waiter {
+  private final AdmittedCommand admitted;
   private final Command command;
-  private final Mutation logged;
-  private final ByteBuffer bytes;
-  private final UnaryOperator<Outcome> response;
-
-  private final Footprint change;
+  private final Footprint footprint;
   private final Responder responder;
-  private final boolean leased;
-  private final boolean mayGoOn;
+  private final boolean isLeased;
   private final CommandCompletion completion;
   private long sinceNanos;
 
-  private @Nullable LeaseTable table;
-  private @Nullable Entrant entrant;
+  /** Null unless the table tracks the command. */
+  private CommandCompletion.@Nullable Admission admission;
+
   private @Nullable AtomicInteger countedIn;
-  private List<Wanted> inTheWay = List.of();
+
+  /** The inodes that the client has to wait for; empty unless the command is deferred. */
+  private List<Wanted> deferredFor = List.of();
+
   private volatile @Nullable Runnable proposal;
 
   /**
-   * A command that has come.
+   * A command that has just arrived.
    *
-   * @param leased whether its session takes leases with the outcome, and can be sent away
+   * @param isLeased whether its session takes leases with the outcome, and can be deferred
    */
   PendingCommand(
       AdmittedCommand admitted,
       Responder responder,
-      boolean leased,
+      boolean isLeased,
       CommandCompletion completion,
       long nowNanos) {
+    this.admitted = admitted;
     this.command = admitted.command();
-    this.logged = admitted.logged();
-    this.bytes = admitted.bytes();
-    this.response = admitted.response();
     // A refusal in its place changes nothing.
-    this.change = Footprint.of(admitted.logged()).unleased();
+    this.footprint = Footprint.of(admitted.logged()).unleased();
     this.responder = responder;
-    this.leased = leased;
-    this.mayGoOn = admitted.logged() instanceof Mutation.Together;
+    this.isLeased = isLeased;
     this.completion = completion;
     this.sinceNanos = nowNanos;
   }
 
-  ByteBuffer bytes() {
-    return bytes;
+  SessionId session() {
+    return command.session();
   }
 
-  int cuts() {
-    return change.cost().cuts();
+  Footprint footprint() {
+    return footprint;
+  }
+
+  ByteBuffer bytes() {
+    return admitted.bytes();
+  }
+
+  boolean isLeased() {
+    return isLeased;
+  }
+
+  /** A refused lock must recall no delegation. */
+  Command asLogged() {
+    return with(admitted.logged());
+  }
+
+  private Command with(Mutation mutation) {
+    return new Command(command.session(), command.sequence(), command.lowestOpen(), mutation);
   }
 
   long sinceNanos() {
     return sinceNanos;
   }
 
-  /**
-   * It has only waited for commits until now, which end by themselves: that time does not count.
-   */
-  void waitsForTheLog(long nowNanos) {
+  /** Waiting for commits does not count towards a deferral, because they need no other session. */
+  void restartWait(long nowNanos) {
     sinceNanos = nowNanos;
   }
 
-  /** What goes into the log in its place, so that the session's later commands have their turn. */
-  ByteBuffer notYet() {
-    return CommandCodec.encode(
-        new Command(
-            command.session(), command.sequence(), command.lowestOpen(), new Mutation.NotYet()));
+  /** Returns what is logged in the command's place, so that its session's later ones can follow. */
+  ByteBuffer defer(List<Wanted> touched) {
+    deferredFor = touched;
+    return CommandCodec.encode(with(new Mutation.NotYet()));
   }
 
-  /** As it is logged: a refused lock must recall no delegation. */
-  Command command() {
-    return new Command(command.session(), command.sequence(), command.lowestOpen(), logged);
+  void admitted(CommandCompletion.Admission as) {
+    admission = as;
   }
 
-  SessionId by() {
-    return command.session();
-  }
-
-  Footprint change() {
-    return change;
-  }
-
-  boolean isLeased() {
-    return leased;
-  }
-
-  /** It is let in, by this table. */
-  void letIn(LeaseTable by, Entrant as) {
-    table = by;
-    entrant = as;
-  }
-
-  /** Nobody gets leases before it has landed; it is counted there, if anywhere. */
-  void countIn(@Nullable AtomicInteger counter) {
+  /** Keeps a counter of {@link Leases}, to decrement it at the end; false if there is none. */
+  boolean countIn(@Nullable AtomicInteger counter) {
     countedIn = counter;
+    return counter != null;
   }
 
   private void countOut() {
@@ -133,34 +123,31 @@ final class PendingCommand implements Waiter {
     }
   }
 
-  /** It is not, because others have leases of these. */
-  void sendAway(List<Wanted> touched) {
-    inTheWay = touched;
-  }
-
   @Override
   public void decided(Outcome outcome) {
-    answer(outcome, inTheWay.isEmpty() && !change.isFlush()); // who flushes has its leases
+    respond(outcome, deferredFor.isEmpty() && !footprint.isFlush()); // a flush has its leases
   }
 
   @Override
   public void repeated(Outcome outcome) {
-    answer(outcome, false); // what it tells may be long past
+    respond(outcome, false); // a stored outcome may be stale
   }
 
-  private void answer(Outcome applied, boolean bringsLeases) {
-    Outcome outcome = response.apply(ReadOnlyGuard.asAnswered(command.mutation(), logged, applied));
+  private void respond(Outcome applied, boolean bringsLeases) {
+    Outcome outcome =
+        admitted
+            .response()
+            .apply(ReadOnlyGuard.asAnswered(command.mutation(), admitted.logged(), applied));
     countOut();
-    if (!leased) {
-      if (entrant != null) {
-        completion.landed(command, table, entrant, Set.of(), false);
+    if (!isLeased) {
+      if (admission != null) {
+        var _ = completion.applied(asLogged(), admission, null);
       }
       responder.reply(OutcomeCodec.encode(outcome), Payload.empty());
       return;
     }
-    Set<InodeId> told = bringsLeases ? ToldInodes.of(outcome.result(), entrant) : Set.of();
     GrantedLeases granted =
-        completion.landed(command, table, entrant, told, bringsLeases && mayGoOn);
+        completion.applied(asLogged(), admission, bringsLeases ? outcome.result() : null);
     LeasedOutcome whole =
         new LeasedOutcome(granted.generation(), granted.leases(), awaited(outcome), outcome);
     responder.reply(LeaseCodec.encodeOutcome(whole), Payload.empty());
@@ -174,32 +161,32 @@ final class PendingCommand implements Waiter {
     if (!outcome.equals(Outcome.refused(Errno.EAGAIN))) {
       return List.of();
     }
-    return command.mutation() instanceof Mutation.SetLock ? DelegationRecalls.PENDING : inTheWay;
+    return command.mutation() instanceof Mutation.SetLock ? DelegationRecalls.PENDING : deferredFor;
   }
 
   @Override
   public void refused(Errno errno, String message) {
     if (proposal == null) {
-      countOut(); // it never was in the queue; else it may be in the log all the same
+      countOut(); // it was never queued; otherwise it may be in the log all the same
     }
-    completion.doubt(table, entrant);
+    completion.inDoubt(admission);
     responder.fail(errno, message);
   }
 
   @Override
   public void redirected(@Nullable ServerId leader) {
     countOut();
-    completion.withdrawn(table, entrant);
+    completion.withdrawn(admission);
     responder.redirect(leader);
   }
 
-  /** Called while the table is locked: what may take longer waits for {@link #propose}. */
+  /** Called under the table's lock, so the task waits for {@link #propose}. */
   @Override
   public void afterArrivals(Runnable task) {
     proposal = task;
   }
 
-  /** It is in the queue for the log: have that go on. */
+  /** Lets the batcher propose what it has queued. */
   void propose() {
     Runnable task = proposal;
     if (task != null) {

@@ -1,150 +1,100 @@
 package io.distfs.server.lease;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
-import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.Responder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
 
 /**
- * Questions about inodes that a session may have changed before this server heard of it: held back
- * until it has told. Thread-safe; never blocks.
+ * Holds a query until other sessions have committed their dirty changes of the inodes that it has
+ * read. Thread-safe; never blocks.
  */
 public final class QueryGate {
-  /** Greatest number of questions held back; beyond it EAGAIN. */
-  private static final int HELD_MAX = 16_384;
+  private static final int WAITING_MAX = 16_384;
 
-  /** After so long whoever asked has asked again. */
-  private static final long HELD_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+  /** By then the client has repeated its query. */
+  private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
   private final Leases leases;
-  private final Runnable lookSoon;
-  private final ReentrantLock lock = Scheduler.current().newLock();
-
-  @GuardedBy("lock")
-  private List<Asker> held = new ArrayList<>();
-
-  private volatile boolean idle = true;
+  private final LongSupplier nanoClock;
+  private final Runnable requestRound;
+  private final WaitQueue<HeldQuery> waiting = new WaitQueue<>(WAITING_MAX);
 
   /**
-   * What was asked.
+   * A query that waits.
    *
-   * @param told what the answer would tell
-   * @param again asks it anew
+   * @param dirty the inodes that were not yet seen clean. A writer that dirties one again is not
+   *     awaited again, or the query might never end
    */
-  public record Question(Told told, Responder responder, Runnable again, long sinceNanos) {}
+  private record HeldQuery(
+      SessionId session,
+      List<InodeId> dirty,
+      Responder responder,
+      Runnable reread,
+      long sinceNanos) {}
 
-  /**
-   * A question, and what is still to be shared for it: a writer that goes on afterwards is not
-   * waited for again.
-   */
-  private record Asker(Question question, List<InodeId> left) {}
-
-  QueryGate(Leases leases, Runnable lookSoon) {
+  QueryGate(Leases leases, LongSupplier nanoClock, Runnable requestRound) {
     this.leases = leases;
-    this.lookSoon = lookSoon;
+    this.nanoClock = nanoClock;
+    this.requestRound = requestRound;
   }
 
-  /** Holds a question back if that is needed; false if it can be answered by what is known. */
-  public boolean hold(Question question) {
-    if (leases.isQuiet() || isUpToDate(question)) {
+  /**
+   * Holds a query if what it has read may be stale; false if the caller may respond with that.
+   *
+   * @param reread runs once the writers have committed
+   */
+  public boolean hold(ReadSet read, Responder responder, Runnable reread) {
+    long now = nanoClock.getAsLong();
+    if (leases.isUnused() || leases.test(term -> isUpToDate(term, read, now))) {
       return false;
     }
-    boolean taken;
-    lock.lock();
-    try {
-      taken = held.size() < HELD_MAX;
-      if (taken) {
-        held.add(new Asker(question, new ArrayList<>(question.told().inodes())));
-        idle = false;
-      }
-    } finally {
-      lock.unlock();
-    }
-    if (taken) {
-      lookSoon.run(); // who is to tell hears of it
+    var query =
+        new HeldQuery(read.session(), new ArrayList<>(read.inodes()), responder, reread, now);
+    if (waiting.addInOwnLane(query)) {
+      requestRound.run(); // sends the recalls
     } else {
-      question
-          .responder()
-          .fail(Errno.EAGAIN, HELD_MAX + " queries wait for lease recalls; try again");
+      responder.fail(Errno.EAGAIN, WAITING_MAX + " queries wait for lease recalls; try again");
     }
     return true;
   }
 
-  /** What was told just now may not be in the answer: then it is asked again. */
-  private boolean isUpToDate(Question question) {
-    Boolean upToDate =
-        leases.with(
-            table ->
-                table.isShared(
-                        question.told().session(), question.told().inodes(), question.sinceNanos())
-                    && table.isAsOf(
-                        question.told().session(),
-                        question.told().inodes(),
-                        question.told().index()));
-    return upToDate != null && upToDate;
-  }
-
-  /** A server that leads no more has nobody to ask, and its barrier says so to the next try. */
-  private boolean isShared(Asker asker, long nowNanos) {
-    SessionId by = asker.question().told().session();
-    Boolean shared =
-        leases.with(
-            table -> {
-              asker.left().removeIf(inode -> table.isShared(by, List.of(inode), nowNanos));
-              return asker.left().isEmpty();
-            });
-    return shared != null && shared;
-  }
-
-  /** Something was told, or time has passed. */
-  void look(long nowNanos) {
-    if (idle) {
-      return;
+  /** A writer may have committed and released between the read and this check. */
+  private static boolean isUpToDate(TermLeases term, ReadSet read, long nowNanos) {
+    boolean isClean = true;
+    for (InodeId inode : read.inodes()) {
+      isClean &= term.grantor.isCleanOrRecall(read.session(), inode, nowNanos);
     }
-    for (Asker asker : takeAll()) {
-      Question question = asker.question();
-      if (isShared(asker, nowNanos)) {
-        question.again().run();
-      } else if (nowNanos - question.sinceNanos() > HELD_NANOS_MAX) {
-        question
-            .responder()
-            .fail(Errno.EAGAIN, "a mount has not yet committed its changes; try again");
-      } else {
-        putBack(asker);
-      }
-    }
+    return isClean && term.table.isUnchanged(read);
   }
 
-  /** This server leads no more: all are to ask the next leader. */
+  /** One round. One thread at a time. */
+  void retry(long nowNanos) {
+    waiting.retry(query -> finish(query, nowNanos));
+  }
+
+  private boolean finish(HeldQuery query, long nowNanos) {
+    if (leases.test(term -> isClean(term, query, nowNanos))) {
+      query.reread.run();
+    } else if (nowNanos - query.sinceNanos > WAIT_NANOS_MAX) {
+      query.responder.fail(Errno.EAGAIN, "a mount has not yet committed its changes; try again");
+    } else {
+      return false;
+    }
+    return true;
+  }
+
+  private static boolean isClean(TermLeases term, HeldQuery query, long nowNanos) {
+    query.dirty.removeIf(inode -> term.grantor.isCleanOrRecall(query.session, inode, nowNanos));
+    return query.dirty.isEmpty();
+  }
+
+  /** This server no longer leads. */
   void redirectAll() {
-    takeAll().forEach(asker -> asker.question().responder().redirect(null));
-  }
-
-  private List<Asker> takeAll() {
-    lock.lock();
-    try {
-      List<Asker> taken = held;
-      held = new ArrayList<>();
-      idle = true;
-      return taken;
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  private void putBack(Asker asker) {
-    lock.lock();
-    try {
-      held.add(asker);
-      idle = false;
-    } finally {
-      lock.unlock();
-    }
+    waiting.takeIf(_ -> true).forEach(query -> query.responder.redirect(null));
   }
 }

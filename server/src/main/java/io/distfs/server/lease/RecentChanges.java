@@ -5,48 +5,48 @@ import io.distfs.shared.id.SessionId;
 import java.util.Arrays;
 
 /**
- * Tells whether somebody else may have changed an inode since a snapshot: for each of 65,536
- * places, to which inodes are spread by hash, the newest log index of a change, whose it was, and
- * the newest one of anybody else. Two inodes that share a place cost a lease now and then, never
- * the truth. What a session has changed itself it knows. Not thread-safe.
+ * Tells whether another session may have changed an inode since a log index. Inodes are hashed to
+ * 65,536 slots. Each has the index of its newest change, the session that made it, and the index of
+ * the newest change by any other session. A collision may cost a lease, but never coherence. Not
+ * thread-safe.
  */
 final class RecentChanges {
-  private static final int PLACES = 1 << 16;
-  private static final long NOBODY = -1;
+  private static final int SLOTS = 1 << 16;
+  private static final long NO_SESSION = -1;
 
-  private final long[] newest = new long[PLACES];
-  private final long[] changer = new long[PLACES];
-  private final long[] newestOfOthers = new long[PLACES];
+  private final long[] newest = new long[SLOTS];
+  private final long[] changer = new long[SLOTS];
+  private final long[] newestOfOthers = new long[SLOTS];
 
   /**
-   * Changes from now on are told of.
+   * Every inode counts as changed up to an index.
    *
-   * @param index of the last entry nothing is known of
+   * @param index of the last log entry before this term
    */
   RecentChanges(long index) {
     Arrays.fill(newest, index);
-    Arrays.fill(changer, NOBODY);
+    Arrays.fill(changer, NO_SESSION);
     Arrays.fill(newestOfOthers, index);
   }
 
-  /** A change has landed; they come in the order of the log. */
+  /** A change was applied; calls come in the order of the log. */
   void changed(InodeId inode, SessionId by, long index) {
-    int place = place(inode);
-    if (changer[place] != by.value()) {
-      newestOfOthers[place] = newest[place];
-      changer[place] = by.value();
+    int slot = slot(inode);
+    if (changer[slot] != by.value()) {
+      newestOfOthers[slot] = newest[slot];
+      changer[slot] = by.value();
     }
-    newest[place] = index;
+    newest[slot] = index;
   }
 
-  /** Whether what this session was told as of that index holds, but for its own changes. */
-  boolean isAsOf(InodeId inode, SessionId session, long index) {
-    int place = place(inode);
-    long others = changer[place] == session.value() ? newestOfOthers[place] : newest[place];
+  /** Whether no other session has changed the inode after that index. */
+  boolean isUnchanged(InodeId inode, SessionId session, long index) {
+    int slot = slot(inode);
+    long others = changer[slot] == session.value() ? newestOfOthers[slot] : newest[slot];
     return others <= index;
   }
 
-  private static int place(InodeId inode) {
-    return (int) inode.value() & (PLACES - 1); // ids are given one after the other
+  private static int slot(InodeId inode) {
+    return (int) inode.value() & (SLOTS - 1); // IDs are consecutive
   }
 }

@@ -12,10 +12,9 @@ import java.util.TreeSet;
 
 /**
  * The sessions that read the committed state of inodes under a stale session's write leases. A
- * reader is admitted once the log has recorded it in this term. Confined to the lock of its {@link
- * LeaseTable}.
+ * reader is admitted once the log has recorded it in this term. Not thread-safe.
  */
-public final class StaleReaders {
+final class StaleReaders {
   /** Sessions that support late delivery. A query without a session holds no lease to recall. */
   private final Set<SessionId> enabled = new HashSet<>(Set.of(SessionId.SYSTEM));
 
@@ -38,14 +37,12 @@ public final class StaleReaders {
     Phase phase = Phase.LEASING;
   }
 
-  StaleReaders() {}
-
-  public void enable(SessionId session) {
+  void enable(SessionId session) {
     enabled.add(session);
   }
 
   /** The session has ended, or has a new daemon without write leases. */
-  public void disable(SessionId session) {
+  void disable(SessionId session) {
     enabled.remove(session);
     fences.remove(session);
   }
@@ -60,14 +57,14 @@ public final class StaleReaders {
   }
 
   /** The readers that have waited for each writer since the last call. */
-  public Map<SessionId, Set<SessionId>> takeWaiting() {
+  Map<SessionId, Set<SessionId>> takeWaiting() {
     Map<SessionId, Set<SessionId>> taken = waiting;
     waiting = new TreeMap<>();
     return taken;
   }
 
   /** The log has recorded these readers. */
-  public void admit(SessionId writer, List<SessionId> readers) {
+  void admit(SessionId writer, List<SessionId> readers) {
     Fence fence = fence(writer);
     fence.readers.retainAll(enabled); // drops the sessions that have ended
     fence.readers.addAll(readers);
@@ -97,24 +94,24 @@ public final class StaleReaders {
   }
 
   /** A fenced writer has sent a keep-alive. */
-  public void returned(SessionId writer) {
+  void returned(SessionId writer) {
     if (!hasReturned(writer)) {
       fence(writer).phase = Phase.RECALLING;
     }
   }
 
-  public boolean hasReturned(SessionId writer) {
+  boolean hasReturned(SessionId writer) {
     Fence fence = fences.get(writer);
     return fence != null && fence.phase != Phase.LEASING;
   }
 
   /** The leader is about to lift the writer's fence. */
-  public void close(SessionId writer) {
+  void close(SessionId writer) {
     fence(writer).phase = Phase.CLOSED;
   }
 
   /** The log has decided on the writer's return. */
-  public void resumed(SessionId writer) {
+  void resumed(SessionId writer) {
     fences.remove(writer);
   }
 }

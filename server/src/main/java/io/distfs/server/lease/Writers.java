@@ -12,46 +12,45 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which sessions may have changed an inode without the servers having heard of it: those that
- * touched it, until they say that they have given that up, or answer when they are asked. Not
- * thread-safe.
+ * The write leases: which sessions may have dirty changes of an inode. A lease lasts until its
+ * session responds to a recall, or reports the command that brought it as clean. Not thread-safe.
  */
 final class Writers {
-  /** Of each inode the last command of each session that touched it. */
+  /** For each inode and session, the last command that brought a write lease. */
   private final Map<InodeId, Map<SessionId, Long>> last = new HashMap<>();
 
-  /** What each session touched by which command, in order. */
-  private final Map<SessionId, Queue<Touched>> bySession = new HashMap<>();
+  /** The leases of each session by command, in order. */
+  private final Map<SessionId, Queue<Grant>> bySession = new HashMap<>();
 
-  private record Touched(long sequence, List<InodeId> inodes) {}
+  private record Grant(long sequence, List<InodeId> inodes) {}
 
   boolean isEmpty() {
     return last.isEmpty();
   }
 
-  /** Those that have not said yet that they change nothing any more. */
+  /** The sessions with a command that they have not yet reported as clean. */
   Set<SessionId> sessions() {
     return Ordered.copyOf(bySession.keySet());
   }
 
-  /** A command of a session touched inodes, and it may go on changing them. */
-  void touched(SessionId by, long sequence, List<InodeId> inodes) {
+  /** A command has brought its session write leases on these inodes. */
+  void add(SessionId by, long sequence, List<InodeId> inodes) {
     if (inodes.isEmpty()) {
       return;
     }
-    bySession.computeIfAbsent(by, _ -> new ArrayDeque<>()).add(new Touched(sequence, inodes));
+    bySession.computeIfAbsent(by, _ -> new ArrayDeque<>()).add(new Grant(sequence, inodes));
     for (InodeId inode : inodes) {
       Long _ = last.computeIfAbsent(inode, _ -> new HashMap<>(2)).merge(by, sequence, Math::max);
     }
   }
 
-  /** A session changes nothing any more that only its commands up to this one touched. */
+  /** Removes a session's leases, except those that a later command has renewed. */
   void clean(SessionId by, long upTo) {
-    Queue<Touched> commands = bySession.get(by);
+    Queue<Grant> commands = bySession.get(by);
     while (commands != null && !commands.isEmpty() && commands.peek().sequence() <= upTo) {
       for (InodeId inode : commands.remove().inodes()) {
         if (lastBy(by, inode) <= upTo) {
-          gaveUp(by, inode);
+          remove(by, inode);
         }
       }
     }
@@ -60,22 +59,23 @@ final class Writers {
     }
   }
 
-  /** All that a session had changed here is committed, and it changes it no more. */
-  void gaveUp(SessionId by, InodeId inode) {
+  void remove(SessionId by, InodeId inode) {
     Map<SessionId, Long> sessions = last.get(inode);
     if (sessions != null && sessions.remove(by) != null && sessions.isEmpty()) {
       last.remove(inode);
     }
   }
 
-  /**
-   * The last command of a session that touched an inode; 0 if it has given that up, or none did.
-   */
+  boolean has(SessionId session, InodeId inode) {
+    return lastBy(session, inode) != 0;
+  }
+
+  /** The last command that brought a session a write lease on an inode; 0 if it has none. */
   long lastBy(SessionId session, InodeId inode) {
     return last.getOrDefault(inode, Map.of()).getOrDefault(session, 0L);
   }
 
-  /** All other sessions that may have changed an inode. A new leader may know of several. */
+  /** All other sessions with a write lease on an inode. A new leader may know of several. */
   List<SessionId> others(SessionId but, InodeId inode) {
     return other(but, inode) == null
         ? List.of()
@@ -84,7 +84,7 @@ final class Writers {
             .toList();
   }
 
-  /** Somebody else who may have changed an inode, or null. */
+  /** One of {@link #others}, or null. */
   @Nullable SessionId other(SessionId but, InodeId inode) {
     for (SessionId session : last.getOrDefault(inode, Map.of()).keySet()) {
       if (!session.equals(but)) {

@@ -4,6 +4,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.AwaitedMount;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
@@ -26,8 +27,8 @@ public final class SystemCommands {
     /** See {@link SystemCommands#proposeGated}. */
     void enter(Mutation mutation, Responder responder);
 
-    /** See {@link SystemCommands#isBlocked}. */
-    boolean hasLateWriter(List<InodeId> inodes);
+    /** Whether another session has a write lease on one of these inodes, and is late. */
+    boolean hasLateWriter(SessionId by, List<InodeId> inodes);
 
     /** See {@link SystemCommands#flushMounts}. */
     CompletableFuture<List<AwaitedMount>> flushMounts();
@@ -64,7 +65,7 @@ public final class SystemCommands {
 
   /** Whether {@link #proposeGated} of a change to these would fail for an unresponsive mount. */
   public boolean isBlocked(List<InodeId> inodes) {
-    return gate.hasLateWriter(inodes);
+    return gate.hasLateWriter(SessionId.SYSTEM, inodes);
   }
 
   /**

@@ -5,7 +5,6 @@ import io.distfs.rules.query.StateFacts;
 import io.distfs.rules.row.MetaStore;
 import io.distfs.rules.row.SessionIdentity;
 import io.distfs.rules.row.SessionTerm;
-import io.distfs.server.lease.LeaseTable;
 import io.distfs.server.lease.LeaseTimes;
 import io.distfs.server.lease.Leases;
 import io.distfs.server.metadata.MetadataContext;
@@ -85,7 +84,7 @@ public final class SessionExpiry {
     this.nanoClock = context.nanoClock();
     this.clock = context.clock();
     this.configuredTimeoutNanos = context.session().toNanos();
-    this.lapseNanos = LeaseTimes.of(context.session()).lapseNanos();
+    this.lapseNanos = LeaseTimes.of(context.session()).expiryNanos();
     this.watch = parts.watch();
     this.leases = parts.leases();
     this.commands = parts.commands();
@@ -135,7 +134,7 @@ public final class SessionExpiry {
   private void expire(
       long nowNanos, long timeoutNanos, Predicate<MetaStore.Snapshot> spaceIsShort) {
     readOnly.refresh();
-    Set<SessionId> contended = leases.with(LeaseTable::takeContended);
+    Set<SessionId> contended = leases.takeContended();
     if (contended == null || undecided.get() > 0) {
       return;
     }
@@ -182,9 +181,8 @@ public final class SessionExpiry {
 
   /** Ends the stale sessions whose write leases a request waits for, ahead of the next round. */
   public void endStaleWriters() {
-    List<SessionId> writers =
-        watch.hasStale() ? leases.with(table -> table.contended(watch::isStale)) : null;
-    if (writers == null || writers.isEmpty()) {
+    List<SessionId> writers = watch.hasStale() ? leases.contended(watch::isStale) : List.of();
+    if (writers.isEmpty()) {
       return;
     }
     try (MetaStore.Snapshot snapshot = state.snapshot()) {
@@ -255,9 +253,8 @@ public final class SessionExpiry {
         "session {} is stale: no keep-alive for {} s; it keeps its locks and write leases until another client needs one",
         session,
         TimeUnit.NANOSECONDS.toSeconds(timeoutNanos));
-    Long clean = leases.with(table -> table.cleanUpTo(session));
     propose(
-        new Mutation.MarkStale(session, clean == null ? 0 : clean),
+        new Mutation.MarkStale(session, leases.cleanSequence(session)),
         () -> watch.markedStale(session));
   }
 

@@ -4,6 +4,7 @@ import io.distfs.rules.apply.Clusters;
 import io.distfs.rules.row.Level;
 import io.distfs.server.assembly.MetadataServices;
 import io.distfs.server.cluster.ReportBoard;
+import io.distfs.server.lease.FairGrantPolicy;
 import io.distfs.server.metadata.MetadataContext;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.raft.RaftEngine;
@@ -48,7 +49,11 @@ final class SoleLeader implements RaftEngine {
             Duration.ofMinutes(1));
     context =
         new LeaderContext(
-            this, state, board, new MetadataServices(parts, Runnable::run).commands(), () -> false);
+            this,
+            state,
+            board,
+            new MetadataServices(parts, Runnable::run, FairGrantPolicy::new).commands(),
+            () -> false);
   }
 
   @Override

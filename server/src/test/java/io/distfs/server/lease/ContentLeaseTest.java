@@ -23,27 +23,26 @@ class ContentLeaseTest {
   private static final List<InodeId> FILE = List.of(new InodeId(34));
   private static final List<Wanted> WANTED = List.of(new Wanted(FILE.getFirst(), false));
 
-  private final LeaseTable table =
-      new LeaseTable(7, 100, List.of(), new LeaseTimes(8 * SECOND, 10 * SECOND), 0);
+  private final TermLeases term = Terms.begin(7, List.of(), LeaseBudget.Limits.OF_HEAP);
 
   @BeforeEach
   void read() {
-    table.heard(READER, Generation.NONE, 0);
-    table.heard(WRITER, Generation.NONE, 0);
-    table.look(new Told(READER, FILE, 100), 0);
+    term.sessions.keepAlive(READER, Generation.NONE, false, 0);
+    term.sessions.keepAlive(WRITER, Generation.NONE, false, 0);
+    term.grantor.grantRead(new ReadSet(READER, FILE, 100));
   }
 
   private Recall recall(List<InodeId> contents) {
-    table.clear(WRITER, WANTED, contents, 0);
-    return table.recalls(READER, 0).getFirst();
+    term.grantor.isFreeOrRecall(new WriteSet(WRITER, WANTED, contents), 0);
+    return term.table.outbox.send(READER, 0).getFirst();
   }
 
   private void respond(Recall recall, boolean keepsContent) {
-    table.givenBack(READER, List.of(new Recalled.Done(recall.number(), 0, keepsContent)), 0);
+    term.table.released(READER, List.of(new Recalled.Done(recall.number(), 0, keepsContent)), 0);
   }
 
   private void takeContentLease() {
-    table.enableContentLeases(READER);
+    term.sessions.all().forEach(session -> session.takesContentLeases = true);
     respond(recall(List.of()), true);
   }
 
@@ -55,55 +54,57 @@ class ContentLeaseTest {
   @Test
   void onlyChangesOfContentWaitForIt() {
     takeContentLease();
-    assertThat(table.isFree(WRITER, WANTED, List.of(), 0)).isTrue();
-    assertThat(table.isFree(WRITER, WANTED, FILE, 0)).isFalse();
+    assertThat(term.table.isFree(new WriteSet(WRITER, WANTED, List.of()), 0)).isTrue();
+    assertThat(term.table.isFree(new WriteSet(WRITER, WANTED, FILE), 0)).isFalse();
 
     Recall recall = recall(FILE);
     assertThat(recall.kind()).isEqualTo(AwaitRecall.Kind.DROP);
-    assertThat(table.isFree(WRITER, WANTED, List.of(), 0)).as("for AWAIT_LEASE").isFalse();
+    assertThat(term.table.isFree(new WriteSet(WRITER, WANTED, List.of()), 0))
+        .as("for AWAIT_LEASE")
+        .isFalse();
     respond(recall, false);
 
-    assertThat(table.isFree(WRITER, WANTED, FILE, 0)).isTrue();
+    assertThat(term.table.isFree(new WriteSet(WRITER, WANTED, FILE), 0)).isTrue();
   }
 
   @Test
   void itPreventsWriteLeases() {
     takeContentLease();
 
-    List<Lease> read = table.look(new Told(WRITER, FILE, 100), 0);
+    List<Lease> read = term.grantor.grantRead(new ReadSet(WRITER, FILE, 100));
 
-    assertThat(table.widen(read, new Written(WRITER, 1, FILE), 0))
+    assertThat(term.grantor.grantWrite(read, new Written(WRITER, 1, FILE), 0))
         .extracting(Lease::kind)
         .containsExactly(Lease.Kind.READ);
   }
 
   @Test
   void closedFileLeavesNoLease() {
-    table.enableContentLeases(READER);
+    term.sessions.all().forEach(session -> session.takesContentLeases = true);
 
     respond(recall(List.of()), false);
 
-    assertThat(table.leaseCount()).isZero();
+    assertThat(term.table.holders.total().leases).isZero();
   }
 
   @Test
   void writeSupersedesARecallOfAttributes() {
-    table.enableContentLeases(READER);
+    term.sessions.all().forEach(session -> session.takesContentLeases = true);
     Recall first = recall(List.of());
     Recall second = recall(FILE);
 
     respond(first, true);
-    assertThat(table.isFree(WRITER, WANTED, FILE, 0)).isFalse();
+    assertThat(term.table.isFree(new WriteSet(WRITER, WANTED, FILE), 0)).isFalse();
     respond(second, false);
-    assertThat(table.isFree(WRITER, WANTED, FILE, 0)).isTrue();
+    assertThat(term.table.isFree(new WriteSet(WRITER, WANTED, FILE), 0)).isTrue();
   }
 
   @Test
   void itExpiresWithTheReadLeases() {
     takeContentLease();
 
-    table.tick(11 * SECOND);
+    term.tick(11 * SECOND);
 
-    assertThat(table.leaseCount()).isZero();
+    assertThat(term.table.holders.total().leases).isZero();
   }
 }

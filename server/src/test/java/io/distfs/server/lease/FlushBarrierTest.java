@@ -24,37 +24,39 @@ class FlushBarrierTest {
   private static final long LIMIT = Duration.ofSeconds(10).toNanos();
 
   private final Set<SessionId> stale = new HashSet<>();
-  private final Leases leases = new Leases(() -> 0, stale::contains);
+  private final Leases leases = new Leases(() -> 0);
   private final FlushBarrier barrier = new FlushBarrier(leases);
-  private final LeaseTable table =
-      new LeaseTable(1, 0, List.of(), LeaseTimes.of(Duration.ofSeconds(20)), 0);
+  private final TermLeases term =
+      Terms.begin(
+          new LeaseSessions(1, List.of(), Terms.TIMES, stale::contains, 0),
+          LeaseBudget.Limits.OF_HEAP);
 
   @BeforeEach
   void lead() {
-    table.written(WRITER, 1, List.of(InodeId.ROOT));
-    leases.become(table);
+    term.table.writers.add(WRITER, 1, List.of(InodeId.ROOT));
+    leases.replace(term);
   }
 
   private CompletableFuture<Set<SessionId>> request(long nowNanos) {
     CompletableFuture<Set<SessionId>> done = barrier.request(_ -> true);
-    barrier.look(nowNanos);
+    barrier.advance(nowNanos);
     return done;
   }
 
   private AwaitRecall.Recall receive(long nowNanos) {
-    table.heard(WRITER, Generation.NONE, nowNanos);
-    barrier.look(nowNanos);
-    return table.recalls(WRITER, nowNanos).getFirst();
+    term.sessions.keepAlive(WRITER, Generation.NONE, false, nowNanos);
+    barrier.advance(nowNanos);
+    return term.table.outbox.send(WRITER, nowNanos).getFirst();
   }
 
   private void respond(AwaitRecall.Recall recall, long nowNanos) {
-    table.givenBack(WRITER, List.of(new Recalled.Done(recall.number(), 0)), nowNanos);
-    barrier.look(nowNanos);
+    term.table.released(WRITER, List.of(new Recalled.Done(recall.number(), 0)), nowNanos);
+    barrier.advance(nowNanos);
   }
 
   @Test
   void requestDuringARoundNeedsAnotherFlush() {
-    table.heard(READER, Generation.NONE, 0);
+    term.sessions.keepAlive(READER, Generation.NONE, false, 0);
     var first = request(0); // before this leader has heard the writer
     AwaitRecall.Recall recall = receive(0);
     var second = request(0);
@@ -64,8 +66,8 @@ class FlushBarrierTest {
     assertThat(second).isNotDone();
     respond(receive(0), 0);
     assertThat(second).isCompletedWithValue(Set.of());
-    assertThat(table.recalls(READER, 0)).isEmpty();
-    assertThat(table.isShared(READER, List.of(InodeId.ROOT), 0))
+    assertThat(term.table.outbox.send(READER, 0)).isEmpty();
+    assertThat(term.grantor.isCleanOrRecall(READER, InodeId.ROOT, 0))
         .as("the write lease is released")
         .isFalse();
   }
@@ -84,45 +86,48 @@ class FlushBarrierTest {
   void neitherABarrierNorBackgroundWorkContendsWithAStaleWriter() {
     stale.add(WRITER);
     assertThat(request(0)).isCompletedWithValue(Set.of(WRITER));
-    table.clear(
-        SessionId.SYSTEM, List.of(new AwaitLease.Wanted(InodeId.ROOT, false)), List.of(), 0);
-    assertThat(table.takeContended()).isEmpty();
+    term.grantor.isFreeOrRecall(
+        new WriteSet(
+            SessionId.SYSTEM, List.of(new AwaitLease.Wanted(InodeId.ROOT, false)), List.of()),
+        0);
+    assertThat(term.contention.takeContended()).isEmpty();
   }
 
   @Test
   void leasesThatPredateAQuotaAreAwaitedUntilTheyAreReportedClean() {
-    table.revokeWriters(List.of(new Written(WRITER, 1, List.of(InodeId.ROOT))), 0);
+    term.revocations.revokeAll(List.of(new Written(WRITER, 1, List.of(InodeId.ROOT))), 0);
     var done = request(0);
     respond(receive(0), 0); // the writer was not heard before, so this is only the flush
-    table.tick(0);
+    term.tick(0);
     AwaitRecall.Recall recall = receive(0);
     assertThat(recall.inode()).isEqualTo(InodeId.ROOT);
     respond(recall, 0);
     assertThat(done).isNotDone();
 
-    table.written(WRITER, 2, List.of(InodeId.ROOT));
-    table.tick(0);
-    assertThat(table.recalls(WRITER, 0)).as("recalls of a later lease").isEmpty();
-    table.clean(WRITER, 1);
-    barrier.look(0);
+    term.table.writers.add(WRITER, 2, List.of(InodeId.ROOT));
+    term.tick(0);
+    assertThat(term.table.outbox.send(WRITER, 0)).as("recalls of a later lease").isEmpty();
+    term.clean(WRITER, 1);
+    barrier.advance(0);
     assertThat(done).isCompletedWithValue(Set.of());
   }
 
   @Test
   void revokedLeasesOfCleanAndEndedSessionsAreNotAwaited() {
-    table.heard(READER, Generation.NONE, 0);
-    table.clean(READER, 1);
+    term.sessions.keepAlive(READER, Generation.NONE, false, 0);
+    term.clean(READER, 1);
     List<InodeId> root = List.of(InodeId.ROOT);
-    table.revokeWriters(List.of(new Written(WRITER, 1, root), new Written(READER, 1, root)), 0);
-    table.end(WRITER);
+    term.revocations.revokeAll(
+        List.of(new Written(WRITER, 1, root), new Written(READER, 1, root)), 0);
+    term.end(WRITER);
     assertThat(request(0)).isCompletedWithValue(Set.of());
   }
 
   @Test
   void requestFailsWhenLeadershipEnds() {
     var done = request(0);
-    leases.become(null);
-    barrier.look(0);
+    leases.replace(null);
+    barrier.advance(0);
     assertThat(done.exceptionNow()).isInstanceOf(NotLeaderException.class);
   }
 }

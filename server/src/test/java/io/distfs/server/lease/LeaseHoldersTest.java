@@ -25,7 +25,7 @@ class LeaseHoldersTest {
   private final Set<Pair> expected = new HashSet<>();
   private final List<Holder> all =
       IntStream.rangeClosed(1, 200)
-          .mapToObj(id -> new LeaseSession(new SessionId(id), id % 2 == 0, 0).holder)
+          .mapToObj(id -> new Holder(new SessionId(id), id % 2 == 0))
           .toList();
 
   /** Most form a run across the end of a range, and the others are spread over all 64 bits. */

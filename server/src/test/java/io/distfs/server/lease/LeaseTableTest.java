@@ -21,29 +21,35 @@ import org.junit.jupiter.api.Test;
 /** What a leader knows of leases, rule by rule; the simulation has them all at once. */
 class LeaseTableTest {
   private static final long SECOND = 1_000_000_000L;
-  private static final LeaseTimes TIMES = new LeaseTimes(8 * SECOND, 10 * SECOND);
   private static final long TERM = 7;
   private static final Generation NOW = new Generation(TERM, 0);
   private static final SessionId READER = new SessionId(1);
   private static final SessionId WRITER = new SessionId(2);
   private static final InodeId INODE = new InodeId(34);
   private static final List<Wanted> CHANGED = List.of(new Wanted(INODE, false));
-  private static final List<InodeId> CONTENT = List.of(INODE);
 
-  private final LeaseTable table = new LeaseTable(TERM, 100, List.of(), TIMES, 0, leases(8));
+  private final TermLeases term = Terms.begin(TERM, List.of(), leases(8));
 
   private static LeaseBudget.Limits leases(int count) {
     return new LeaseBudget.Limits(count, Long.MAX_VALUE);
   }
 
-  private List<Lease> look(long now) {
-    return table.look(new Told(READER, List.of(INODE), 100), now);
+  private static WriteSet write(SessionId by) {
+    return new WriteSet(by, CHANGED, List.of(INODE));
   }
 
-  private void recallAndGiveBack(long now) {
-    table.clear(WRITER, CHANGED, CONTENT, now);
-    List<Recall> recalls = table.recalls(READER, now);
-    table.givenBack(
+  private void keepAlive(SessionId by, long now) {
+    term.sessions.keepAlive(by, Generation.NONE, false, now);
+  }
+
+  private List<Lease> read() {
+    return term.grantor.grantRead(new ReadSet(READER, List.of(INODE), 100));
+  }
+
+  private void recallAndRelease(long now) {
+    term.grantor.isFreeOrRecall(write(WRITER), now);
+    List<Recall> recalls = term.table.outbox.send(READER, now);
+    term.table.released(
         READER,
         recalls.stream().map(recall -> new Recalled.Done(recall.number(), 0)).toList(),
         now);
@@ -51,278 +57,285 @@ class LeaseTableTest {
 
   @Test
   void whoNeverShowedASignOfLifeGetsNoLease() {
-    assertThat(look(0)).isEmpty();
-    assertThat(table.heard(READER, Generation.NONE, 0)).isEqualTo(new Generation(TERM, 0));
-    assertThat(look(0)).containsExactly(new Lease(INODE, Lease.Kind.READ));
+    assertThat(read()).isEmpty();
+    assertThat(term.sessions.keepAlive(READER, Generation.NONE, false, 0))
+        .isEqualTo(new Generation(TERM, 0));
+    assertThat(read()).containsExactly(new Lease(INODE, Lease.Kind.READ));
   }
 
   @Test
   void aChangeWaitsUntilTheLeaseIsGivenBack() {
-    table.heard(READER, Generation.NONE, 0);
-    look(0);
-    assertThat(table.isFree(WRITER, CHANGED, CONTENT, 0)).isFalse();
-    assertThat(table.isFree(READER, CHANGED, CONTENT, 0)).as("its own change").isTrue();
-    recallAndGiveBack(0);
-    assertThat(table.isFree(WRITER, CHANGED, CONTENT, 0)).isTrue();
-    assertThat(look(0)).as("while the change is waited for").isEmpty();
+    keepAlive(READER, 0);
+    read();
+    assertThat(term.table.isFree(write(WRITER), 0)).isFalse();
+    assertThat(term.table.isFree(write(READER), 0)).as("its own change").isTrue();
+    recallAndRelease(0);
+    assertThat(term.table.isFree(write(WRITER), 0)).isTrue();
+    assertThat(read()).as("while the change is waited for").isEmpty();
   }
 
   @Test
   void readOnlySessionsLeaveHalfOfTheTable() {
-    table.heard(READER, Generation.NONE, true, 0);
-    table.heard(WRITER, Generation.NONE, 0);
+    term.sessions.keepAlive(READER, Generation.NONE, true, 0);
+    keepAlive(WRITER, 0);
     List<InodeId> many = LongStream.range(50, 58).mapToObj(InodeId::new).toList();
 
-    assertThat(table.look(new Told(READER, many, 100), 0)).hasSize(4);
-    assertThat(table.look(new Told(WRITER, many, 100), 0)).hasSize(4);
+    assertThat(term.grantor.grantRead(new ReadSet(READER, many, 100))).hasSize(4);
+    assertThat(term.grantor.grantRead(new ReadSet(WRITER, many, 100))).hasSize(4);
   }
 
   @Test
   void readOnlyLeasesAreRecalledWhenTheirShareRunsOut() {
-    LeaseTable large = new LeaseTable(TERM, 100, List.of(), TIMES, 0, leases(32));
-    large.heard(READER, Generation.NONE, true, 0);
-    large.heard(WRITER, Generation.NONE, 0);
-    large.look(new Told(WRITER, List.of(INODE), 100), 0);
-    large.look(new Told(READER, LongStream.range(50, 65).mapToObj(InodeId::new).toList(), 100), 0);
+    TermLeases large = Terms.begin(TERM, List.of(), leases(32));
+    large.sessions.keepAlive(READER, Generation.NONE, true, 0);
+    large.sessions.keepAlive(WRITER, Generation.NONE, false, 0);
+    large.grantor.grantRead(new ReadSet(WRITER, List.of(INODE), 100));
+    large.grantor.grantRead(
+        new ReadSet(READER, LongStream.range(50, 65).mapToObj(InodeId::new).toList(), 100));
 
     large.tick(0);
 
-    assertThat(large.recalled()).containsExactly(READER);
+    assertThat(large.table.outbox.due()).containsExactly(READER);
   }
 
   @Test
   void aRecallThatIsNotAnsweredComesAgain() {
-    table.heard(READER, Generation.NONE, 0);
-    look(0);
-    table.clear(WRITER, CHANGED, CONTENT, 0);
-    List<Recall> first = table.recalls(READER, 0);
+    keepAlive(READER, 0);
+    read();
+    term.grantor.isFreeOrRecall(write(WRITER), 0);
+    List<Recall> first = term.table.outbox.send(READER, 0);
     assertThat(first).hasSize(1);
-    table.clear(WRITER, CHANGED, CONTENT, SECOND / 2);
-    assertThat(table.recalled()).isEmpty();
-    table.tick(SECOND);
-    assertThat(table.recalled()).containsExactly(READER);
-    assertThat(table.recalls(READER, SECOND)).isEqualTo(first);
+    term.grantor.isFreeOrRecall(write(WRITER), SECOND / 2);
+    assertThat(term.table.outbox.due()).isEmpty();
+    term.tick(SECOND);
+    assertThat(term.table.outbox.due()).containsExactly(READER);
+    assertThat(term.table.outbox.send(READER, SECOND)).isEqualTo(first);
   }
 
   @Test
   void leasesOfASilentSessionLapseAndItHearsOfANewGeneration() {
     Generation before = new Generation(TERM, 0);
-    table.heard(READER, before, 0);
-    look(0);
-    table.tick(10 * SECOND);
-    assertThat(table.isFree(WRITER, CHANGED, CONTENT, 10 * SECOND)).isFalse();
-    table.tick(10 * SECOND + 1);
-    assertThat(table.isFree(WRITER, CHANGED, CONTENT, 10 * SECOND + 1)).isTrue();
-    assertThat(table.heard(READER, before, 11 * SECOND)).isEqualTo(new Generation(TERM, 1));
+    term.sessions.keepAlive(READER, before, false, 0);
+    read();
+    term.tick(10 * SECOND);
+    assertThat(term.table.isFree(write(WRITER), 10 * SECOND)).isFalse();
+    term.tick(10 * SECOND + 1);
+    assertThat(term.table.isFree(write(WRITER), 10 * SECOND + 1)).isTrue();
+    assertThat(term.sessions.keepAlive(READER, before, false, 11 * SECOND))
+        .isEqualTo(new Generation(TERM, 1));
   }
 
   @Test
   void aSilentReaderIsAwaitedUntilItsLeasesLapseAndAWriterUntilItsSessionEnds() {
-    table.heard(READER, Generation.NONE, 0);
-    table.heard(WRITER, Generation.NONE, 0);
-    table.written(WRITER, 1, List.of(INODE));
-    assertThat(table.awaited(SECOND)).isEmpty();
-    assertThat(table.awaited(4 * SECOND)).containsOnlyKeys(READER, WRITER);
-    table.tick(11 * SECOND);
-    assertThat(table.awaited(11 * SECOND)).containsOnlyKeys(WRITER).containsValue(11 * SECOND);
-    table.end(WRITER);
-    assertThat(table.awaited(20 * SECOND)).isEmpty();
+    keepAlive(READER, 0);
+    keepAlive(WRITER, 0);
+    term.table.writers.add(WRITER, 1, List.of(INODE));
+    assertThat(term.late(SECOND)).isEmpty();
+    assertThat(term.late(4 * SECOND)).containsOnlyKeys(READER, WRITER);
+    term.tick(11 * SECOND);
+    assertThat(term.late(11 * SECOND)).containsOnlyKeys(WRITER).containsValue(11 * SECOND);
+    term.end(WRITER);
+    assertThat(term.late(20 * SECOND)).isEmpty();
   }
 
   @Test
   void whoOwesALeaseOrHasNotSpokenToANewLeaderIsAwaited() {
-    table.heard(READER, Generation.NONE, 0);
-    look(0);
-    table.clear(WRITER, CHANGED, CONTENT, 0);
-    table.heard(READER, Generation.NONE, 3 * SECOND);
-    assertThat(table.awaited(3 * SECOND)).containsOnlyKeys(READER);
+    keepAlive(READER, 0);
+    read();
+    term.grantor.isFreeOrRecall(write(WRITER), 0);
+    keepAlive(READER, 3 * SECOND);
+    assertThat(term.late(3 * SECOND)).containsOnlyKeys(READER);
 
-    LeaseTable next = new LeaseTable(TERM + 1, 100, List.of(READER, WRITER), TIMES, 0, leases(8));
-    next.heard(WRITER, Generation.NONE, 3 * SECOND);
-    assertThat(next.awaited(3 * SECOND)).containsOnlyKeys(READER);
+    TermLeases next = Terms.begin(TERM + 1, List.of(READER, WRITER), leases(8));
+    next.sessions.keepAlive(WRITER, Generation.NONE, false, 3 * SECOND);
+    assertThat(next.late(3 * SECOND)).containsOnlyKeys(READER);
   }
 
   @Test
   void aSessionThatOwesAnAnswerForLongIsNotHeardAnyMore() {
-    table.heard(READER, Generation.NONE, 0);
-    look(0);
-    table.clear(WRITER, CHANGED, CONTENT, 0);
-    long late = TIMES.lapseNanos() + 1;
-    assertThat(table.heard(READER, Generation.NONE, SECOND)).isNotNull();
-    assertThat(table.heard(READER, Generation.NONE, late)).isNull();
-    table.tick(late + SECOND);
-    assertThat(table.isFree(WRITER, CHANGED, CONTENT, late + SECOND)).isTrue();
-    assertThat(table.heard(READER, Generation.NONE, late + SECOND)).isNotNull();
+    keepAlive(READER, 0);
+    read();
+    term.grantor.isFreeOrRecall(write(WRITER), 0);
+    long late = Terms.TIMES.expiryNanos() + 1;
+    assertThat(term.sessions.keepAlive(READER, Generation.NONE, false, SECOND)).isNotNull();
+    assertThat(term.sessions.keepAlive(READER, Generation.NONE, false, late)).isNull();
+    term.tick(late + SECOND);
+    assertThat(term.table.isFree(write(WRITER), late + SECOND)).isTrue();
+    assertThat(term.sessions.keepAlive(READER, Generation.NONE, false, late + SECOND)).isNotNull();
   }
 
   @Test
   void aWriterGivesWayToWhoHasAskedUntilThatHasItsLease() {
-    table.heard(READER, Generation.NONE, 0);
-    table.heard(WRITER, Generation.NONE, 0);
-    table.written(WRITER, 7, List.of(INODE));
-    assertThat(table.isShared(READER, List.of(INODE), 0)).isFalse();
-    table.clean(WRITER, 7);
+    keepAlive(READER, 0);
+    keepAlive(WRITER, 0);
+    term.table.writers.add(WRITER, 7, List.of(INODE));
+    assertThat(term.grantor.isCleanOrRecall(READER, INODE, 0)).isFalse();
+    term.clean(WRITER, 7);
 
-    assertThat(table.isOthersTurn(WRITER, CHANGED)).isTrue();
-    assertThat(look(0)).containsExactly(new Lease(INODE, Lease.Kind.READ));
-    assertThat(table.isOthersTurn(WRITER, CHANGED)).isFalse();
+    assertThat(term.grantor.shouldYield(WRITER, CHANGED)).isTrue();
+    assertThat(read()).containsExactly(new Lease(INODE, Lease.Kind.READ));
+    assertThat(term.grantor.shouldYield(WRITER, CHANGED)).isFalse();
   }
 
   @Test
   void whatAnotherMayHaveChangedIsAskedForFirst() {
-    table.heard(WRITER, Generation.NONE, 0);
-    table.written(WRITER, 7, List.of(INODE));
-    assertThat(table.isShared(WRITER, List.of(INODE), 0)).isTrue();
-    assertThat(table.isShared(READER, List.of(INODE), 0)).isFalse();
-    assertThat(table.isFree(READER, CHANGED, CONTENT, 0)).isFalse();
-    List<Recall> recalls = table.recalls(WRITER, 0);
+    keepAlive(WRITER, 0);
+    term.table.writers.add(WRITER, 7, List.of(INODE));
+    assertThat(term.grantor.isCleanOrRecall(WRITER, INODE, 0)).isTrue();
+    assertThat(term.grantor.isCleanOrRecall(READER, INODE, 0)).isFalse();
+    assertThat(term.table.isFree(write(READER), 0)).isFalse();
+    List<Recall> recalls = term.table.outbox.send(WRITER, 0);
     assertThat(recalls).extracting(Recall::kind).containsExactly(AwaitRecall.Kind.SHARE);
-    table.givenBack(WRITER, List.of(new Recalled.Done(recalls.getFirst().number(), 0)), 0);
-    assertThat(table.isShared(READER, List.of(INODE), 0)).isTrue();
-    assertThat(table.isFree(READER, CHANGED, CONTENT, 0)).isTrue();
+    term.table.released(WRITER, List.of(new Recalled.Done(recalls.getFirst().number(), 0)), 0);
+    assertThat(term.grantor.isCleanOrRecall(READER, INODE, 0)).isTrue();
+    assertThat(term.table.isFree(write(READER), 0)).isTrue();
   }
 
   @Test
   void whatASessionHasGivenUpByItselfIsNotAskedFor() {
-    table.heard(WRITER, Generation.NONE, 0);
-    table.written(WRITER, 7, List.of(INODE));
-    table.written(WRITER, 8, List.of(INODE));
-    table.clean(WRITER, 7);
-    assertThat(table.isShared(READER, List.of(INODE), 0)).as("touched again since").isFalse();
-    table.clean(WRITER, 8);
-    assertThat(table.isShared(READER, List.of(INODE), 0)).isTrue();
+    keepAlive(WRITER, 0);
+    term.table.writers.add(WRITER, 7, List.of(INODE));
+    term.table.writers.add(WRITER, 8, List.of(INODE));
+    term.clean(WRITER, 7);
+    assertThat(term.grantor.isCleanOrRecall(READER, INODE, 0)).as("touched again since").isFalse();
+    term.clean(WRITER, 8);
+    assertThat(term.grantor.isCleanOrRecall(READER, INODE, 0)).isTrue();
   }
 
   /** It may have changed more, and nobody may build on what it was before. */
   @Test
   void whatASilentSessionMayHaveChangedWaitsForItsEnd() {
-    table.heard(WRITER, Generation.NONE, 0);
-    table.written(WRITER, 7, List.of(INODE));
-    table.tick(TIMES.lapseNanos() + 1);
-    assertThat(table.isShared(READER, List.of(INODE), TIMES.lapseNanos() + 1)).isFalse();
-    table.end(WRITER);
-    assertThat(table.isShared(READER, List.of(INODE), TIMES.lapseNanos() + 1)).isTrue();
+    keepAlive(WRITER, 0);
+    term.table.writers.add(WRITER, 7, List.of(INODE));
+    term.tick(Terms.TIMES.expiryNanos() + 1);
+    assertThat(term.grantor.isCleanOrRecall(READER, INODE, Terms.TIMES.expiryNanos() + 1))
+        .isFalse();
+    term.end(WRITER);
+    assertThat(term.grantor.isCleanOrRecall(READER, INODE, Terms.TIMES.expiryNanos() + 1)).isTrue();
   }
 
   @Test
   void onlyWhoIsAloneMayGoOnChanging() {
-    table.heard(READER, Generation.NONE, 0);
-    table.heard(WRITER, Generation.NONE, 0);
-    List<Lease> read = table.look(new Told(WRITER, List.of(INODE), 100), 0);
-    assertThat(table.widen(read, new Written(WRITER, 6, List.of()), 0))
+    keepAlive(READER, 0);
+    keepAlive(WRITER, 0);
+    List<Lease> read = term.grantor.grantRead(new ReadSet(WRITER, List.of(INODE), 100));
+    assertThat(term.grantor.grantWrite(read, new Written(WRITER, 6, List.of()), 0))
         .as("a refused change touches nothing")
         .isEqualTo(read);
-    assertThat(table.widen(read, new Written(WRITER, 7, List.of(INODE)), 0))
+    assertThat(term.grantor.grantWrite(read, new Written(WRITER, 7, List.of(INODE)), 0))
         .containsExactly(new Lease(INODE, Lease.Kind.WRITE));
-    assertThat(look(0)).as("while it may be changed there").isEmpty();
-    table.clean(WRITER, 7);
-    assertThat(look(0)).isEqualTo(read);
-    assertThat(table.widen(read, new Written(WRITER, 8, List.of(INODE)), 0))
+    assertThat(read()).as("while it may be changed there").isEmpty();
+    term.clean(WRITER, 7);
+    assertThat(read()).isEqualTo(read);
+    assertThat(term.grantor.grantWrite(read, new Written(WRITER, 8, List.of(INODE)), 0))
         .as("another looks")
         .isEqualTo(read);
-    assertThat(table.isShared(READER, List.of(INODE), 0)).isTrue();
+    assertThat(term.grantor.isCleanOrRecall(READER, INODE, 0)).isTrue();
   }
 
   /** Rows of the state come by session, not in the order of the log. */
   @Test
   void whoChangedAnInodeLongAgoDoesNotHideWhoChangesItNow() {
     SessionId third = new SessionId(99);
-    table.heard(WRITER, Generation.NONE, 0);
-    table.written(READER, 7, List.of(INODE));
-    table.written(WRITER, 3, List.of(INODE));
-    table.clean(WRITER, 3);
-    assertThat(table.isShared(third, List.of(INODE), 0)).isFalse();
-    table.clean(READER, 7);
-    assertThat(table.isShared(third, List.of(INODE), 0)).isTrue();
+    keepAlive(WRITER, 0);
+    term.table.writers.add(READER, 7, List.of(INODE));
+    term.table.writers.add(WRITER, 3, List.of(INODE));
+    term.clean(WRITER, 3);
+    assertThat(term.grantor.isCleanOrRecall(third, INODE, 0)).isFalse();
+    term.clean(READER, 7);
+    assertThat(term.grantor.isCleanOrRecall(third, INODE, 0)).isTrue();
   }
 
-  /** Its kernel may have been told of it long before. */
+  /** Its kernel may have been read of it long before. */
   @Test
   void whatAFlushHasMadeIsTakenBackLikeAnythingElse() {
-    table.heard(READER, Generation.NONE, 0);
-    table.flushed(new Told(READER, List.of(INODE), 100), 7);
-    table.clean(READER, 7);
-    assertThat(table.isFree(WRITER, CHANGED, CONTENT, 0)).isFalse();
-    recallAndGiveBack(0);
-    assertThat(table.isFree(WRITER, CHANGED, CONTENT, 0)).isTrue();
+    keepAlive(READER, 0);
+    term.grantor.flushed(new Written(READER, 7, List.of(INODE)), 100);
+    term.clean(READER, 7);
+    assertThat(term.table.isFree(write(WRITER), 0)).isFalse();
+    recallAndRelease(0);
+    assertThat(term.table.isFree(write(WRITER), 0)).isTrue();
   }
 
   @Test
   void aNewLeaderLetsNoChangeInBeforeAllHaveForgottenWhatTheLastOneSaid() {
-    LeaseTable next = new LeaseTable(TERM + 1, 100, List.of(READER, WRITER), TIMES, 0);
-    assertThat(next.isFree(WRITER, CHANGED, CONTENT, 0)).isFalse();
-    next.heard(READER, new Generation(TERM, 0), 0);
-    assertThat(next.isFree(WRITER, CHANGED, CONTENT, 0)).as("heard, and not forgotten").isFalse();
-    next.heard(READER, new Generation(TERM + 1, 0), SECOND);
-    assertThat(next.isFree(WRITER, CHANGED, CONTENT, SECOND)).isTrue();
-    assertThat(next.isFree(READER, CHANGED, CONTENT, SECOND)).isFalse();
+    TermLeases next = Terms.begin(TERM + 1, List.of(READER, WRITER), leases(8));
+    assertThat(next.table.isFree(write(WRITER), 0)).isFalse();
+    next.sessions.keepAlive(READER, new Generation(TERM, 0), false, 0);
+    assertThat(next.table.isFree(write(WRITER), 0)).as("heard, and not forgotten").isFalse();
+    next.sessions.keepAlive(READER, new Generation(TERM + 1, 0), false, SECOND);
+    assertThat(next.table.isFree(write(WRITER), SECOND)).isTrue();
+    assertThat(next.table.isFree(write(READER), SECOND)).isFalse();
     next.tick(10 * SECOND + 1);
-    assertThat(next.isFree(READER, CHANGED, CONTENT, 10 * SECOND + 1)).isTrue();
+    assertThat(next.table.isFree(write(READER), 10 * SECOND + 1)).isTrue();
   }
 
   @Test
   void whereThereAreTooManyLeasesSomeAreTakenBack() {
-    table.heard(READER, Generation.NONE, 0);
+    keepAlive(READER, 0);
     for (int inode = 1; inode <= 8; inode++) {
-      table.look(new Told(READER, List.of(new InodeId(inode)), 100), 0);
+      term.grantor.grantRead(new ReadSet(READER, List.of(new InodeId(inode)), 100));
     }
-    assertThat(table.look(new Told(READER, List.of(new InodeId(9)), 100), 0)).isEmpty();
-    table.tick(0);
-    assertThat(table.recalls(READER, 0)).isNotEmpty();
+    assertThat(term.grantor.grantRead(new ReadSet(READER, List.of(new InodeId(9)), 100))).isEmpty();
+    term.tick(0);
+    assertThat(term.table.outbox.send(READER, 0)).isNotEmpty();
   }
 
   private boolean isCurrent(Generation sureOf, long ledNanos) {
-    return table.isCurrent(new Told(READER, List.of(INODE), 100), sureOf, ledNanos);
+    return term.table.isCurrent(new ReadSet(READER, List.of(INODE), 100), sureOf, ledNanos);
   }
 
   @Test
   void onlyWhoIsSureOfThisGenerationIsAnsweredWithoutABarrier() {
-    table.heard(READER, Generation.NONE, 0);
+    keepAlive(READER, 0);
     assertThat(isCurrent(NOW, 1)).isTrue();
     assertThat(isCurrent(Generation.NONE, 1)).isFalse();
     assertThat(isCurrent(new Generation(TERM + 1, 0), 1)).isFalse();
-    assertThat(table.isCurrent(new Told(READER, List.of(), 100), NOW, 1))
+    assertThat(term.table.isCurrent(new ReadSet(READER, List.of(), 100), NOW, 1))
         .as("what no lease covers")
         .isFalse();
   }
 
   @Test
   void whatIsUnderWayMayHaveBeenCommittedByAnotherLeader() {
-    table.heard(READER, Generation.NONE, 0);
-    table.begin(change(WRITER));
+    keepAlive(READER, 0);
+    term.table.inFlight.begin(change(WRITER));
     assertThat(isCurrent(NOW, 1)).isFalse();
   }
 
   @Test
   void aWriterMayHaveToldAnotherLeaderWhatItHadDirty() {
-    table.heard(READER, Generation.NONE, 0);
-    table.heard(WRITER, Generation.NONE, 0);
-    look(0);
-    recallAndGiveBack(2);
+    keepAlive(READER, 0);
+    keepAlive(WRITER, 0);
+    read();
+    recallAndRelease(2);
     assertThat(isCurrent(NOW, 1)).as("after a reader").isTrue();
 
-    table.written(WRITER, 7, List.of(INODE));
-    table.isShared(READER, List.of(INODE), 3);
-    long number = table.recalls(WRITER, 3).getFirst().number();
-    table.givenBack(WRITER, List.of(new Recalled.Done(number, 0)), 4);
+    term.table.writers.add(WRITER, 7, List.of(INODE));
+    term.grantor.isCleanOrRecall(READER, INODE, 3);
+    long number = term.table.outbox.send(WRITER, 3).getFirst().number();
+    term.table.released(WRITER, List.of(new Recalled.Done(number, 0)), 4);
     assertThat(isCurrent(NOW, 3)).isFalse();
     assertThat(isCurrent(NOW, 5)).isTrue();
   }
 
-  private static Entrant change(SessionId by) {
-    return new Entrant(by, Footprints.write(INODE), CHANGED);
+  private static Change change(SessionId by) {
+    return new Change(by, Footprints.write(INODE), CHANGED);
   }
 
   /** Whether who changes the inode then keeps its lease. */
   private boolean keeps(SessionId by, long now) {
-    table.heard(by, Generation.NONE, now);
+    keepAlive(by, now);
     Footprint make = Footprints.create(INODE, FileName.of("x"));
-    Told told = new Told(by, List.of(INODE), 100);
-    return !table.look(table.passOn(new Entrant(by, make, CHANGED), told, now), now).isEmpty();
+    ReadSet read = new ReadSet(by, List.of(INODE), 100);
+    return !term.grantor
+        .grantRead(term.grantor.selectForOutcome(new Change(by, make, CHANGED), read, now))
+        .isEmpty();
   }
 
   private void answerRecall(SessionId by) {
-    table.givenBack(by, List.of(new Recalled.Done(table.recalls(by, 0).getFirst().number(), 0)), 0);
+    term.table.released(
+        by, List.of(new Recalled.Done(term.table.outbox.send(by, 0).getFirst().number(), 0)), 0);
   }
 
   /** Two change it in turns, until the next hand-over would be the fourth. */
@@ -335,9 +348,9 @@ class LeaseTableTest {
   @Test
   void whatChangesHandsAfterEachChangeIsTakenBackAtOnce() {
     handOverThreeTimes();
-    assertThat(table.recalled()).isEmpty();
+    assertThat(term.table.outbox.due()).isEmpty();
     assertThat(keeps(READER, 0)).isFalse();
-    assertThat(table.recalls(READER, 0))
+    assertThat(term.table.outbox.send(READER, 0))
         .extracting(Recall::kind)
         .containsExactly(AwaitRecall.Kind.DROP);
     assertThat(keeps(WRITER, 0)).isFalse();
@@ -347,60 +360,64 @@ class LeaseTableTest {
 
   @Test
   void anEarlyRecallPausesNoGrants() {
-    table.heard(READER, Generation.NONE, 0);
-    look(0);
-    assertThat(table.recallReaders(WRITER, INODE, 0)).isTrue();
+    keepAlive(READER, 0);
+    read();
+    assertThat(term.budget.recallEarly(WRITER, INODE, 0)).isTrue();
     answerRecall(READER);
-    assertThat(table.recallReaders(WRITER, INODE, 0)).isFalse();
-    assertThat(look(0)).hasSize(1);
+    assertThat(term.budget.recallEarly(WRITER, INODE, 0)).isFalse();
+    assertThat(read()).hasSize(1);
   }
 
   @Test
   void anEarlyRecallLeavesLateReadersAndWritersAlone() {
-    table.heard(READER, Generation.NONE, 0);
-    look(0);
-    assertThat(table.recallReaders(WRITER, INODE, 3 * SECOND)).isFalse();
-    table.written(READER, 7, List.of(INODE));
-    assertThat(table.recallReaders(WRITER, INODE, 0)).isFalse();
-    assertThat(table.recalled()).isEmpty();
-    assertThat(table.takeContended()).as("a guess must not end a stale session").isEmpty();
+    keepAlive(READER, 0);
+    read();
+    assertThat(term.budget.recallEarly(WRITER, INODE, 3 * SECOND)).isFalse();
+    term.table.writers.add(READER, 7, List.of(INODE));
+    assertThat(term.budget.recallEarly(WRITER, INODE, 0)).isFalse();
+    assertThat(term.table.outbox.due()).isEmpty();
+    assertThat(term.contention.takeContended())
+        .as("a guess must not end a stale session")
+        .isEmpty();
   }
 
   @Test
   void aSessionThatIsOverIsToBeToldNothing() {
-    table.heard(READER, Generation.NONE, 0);
-    look(0);
-    table.clear(WRITER, CHANGED, CONTENT, 0);
-    table.end(READER);
-    assertThat(table.recalled()).isEmpty();
+    keepAlive(READER, 0);
+    read();
+    term.grantor.isFreeOrRecall(write(WRITER), 0);
+    term.end(READER);
+    assertThat(term.table.outbox.due()).isEmpty();
   }
 
   @Test
   void aReleaseThatMatchesNoRecallIsIgnored() {
-    table.heard(READER, Generation.NONE, 0);
-    assertThat(look(0)).hasSize(1);
-    table.givenBack(READER, List.of(new Recalled.Done(7, 0)), 0);
-    assertThat(table.isFree(WRITER, CHANGED, CONTENT, 0)).isFalse();
+    keepAlive(READER, 0);
+    assertThat(read()).hasSize(1);
+    term.table.released(READER, List.of(new Recalled.Done(7, 0)), 0);
+    assertThat(term.table.isFree(write(WRITER), 0)).isFalse();
   }
 
   @Test
   void whoUsesItsWriteLeaseEndsTheHandOvers() {
     handOverThreeTimes();
-    table.flushed(new Told(WRITER, List.of(INODE), 100), 7);
-    table.clean(WRITER, 7);
+    term.grantor.flushed(new Written(WRITER, 7, List.of(INODE)), 100);
+    term.clean(WRITER, 7);
     assertThat(keeps(READER, 0)).isTrue();
   }
 
   @Test
   void onlyTheLeasesWithinADeletedSnapshotAreRecalled() {
-    table.heard(READER, Generation.NONE, 0);
+    keepAlive(READER, 0);
     List<InodeId> read = List.of(INODE, SnapshotIds.of(1, INODE), SnapshotIds.of(2, INODE));
-    assertThat(table.look(new Told(READER, read, 100), 0)).hasSize(3);
+    assertThat(term.grantor.grantRead(new ReadSet(READER, read, 100))).hasSize(3);
 
-    table.snapshotDeleted(2);
-    table.tick(0);
+    term.deletedSnapshots.add(2);
+    term.tick(0);
 
-    assertThat(table.recalls(READER, 0)).extracting(Recall::inode).containsExactly(read.getLast());
+    assertThat(term.table.outbox.send(READER, 0))
+        .extracting(Recall::inode)
+        .containsExactly(read.getLast());
   }
 
   @Test

@@ -5,6 +5,7 @@ import io.distfs.rules.query.StateFacts;
 import io.distfs.rules.row.Level;
 import io.distfs.server.assembly.MetadataServices;
 import io.distfs.server.cluster.ReportBoard;
+import io.distfs.server.lease.FairGrantPolicy;
 import io.distfs.server.lease.LeaseManager;
 import io.distfs.server.session.ReadOnlyThrottle;
 import io.distfs.server.store.RocksDbMetaStore;
@@ -76,7 +77,7 @@ public final class SimulatedLeader implements AutoCloseable {
             () -> Clusters.CREATED.plusSeconds(Duration.ofNanos(nanos).toSeconds()),
             () -> nanos,
             TIMEOUT);
-    metadata = new MetadataServices(parts, Runnable::run);
+    metadata = new MetadataServices(parts, Runnable::run, FairGrantPolicy::new);
     Routes routes = new Routes();
     metadata.registerFilesystem(routes);
     ReadOnlyThrottle throttle = new ReadOnlyThrottle(() -> nanos);

@@ -10,13 +10,14 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.distfs.rules.query.SpaceNeed;
+import io.distfs.server.lease.GrantPolicy;
 import java.util.regex.Pattern;
 
 /** The metadata services depend on each other one way, and one of them decides on space. */
 @AnalyzeClasses(packages = "io.distfs", importOptions = ProductOnly.class)
 class MetadataLayersTest {
   private static final Pattern PACKAGES =
-      Pattern.compile("io[.]distfs[.]server[.](space|metadata|session|lock|frontend)");
+      Pattern.compile("io[.]distfs[.]server[.](space|metadata|lease|session|lock|frontend)");
 
   @ArchTest
   static final ArchRule classesFormNoCycle =
@@ -32,6 +33,15 @@ class MetadataLayersTest {
           .should()
           .dependOnClassesThat()
           .areAssignableTo(SpaceNeed.class);
+
+  @ArchTest
+  static final ArchRule theLeaseTableKnowsNoPolicy =
+      noClasses()
+          .that()
+          .haveSimpleName("LeaseTable")
+          .should()
+          .transitivelyDependOnClassesThat()
+          .areAssignableTo(GrantPolicy.class);
 
   private static final class TopLevelClasses implements SliceAssignment {
     @Override

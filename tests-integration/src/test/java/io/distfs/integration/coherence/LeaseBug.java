@@ -56,6 +56,7 @@ public enum LeaseBug {
 
   public List<SourceEdit> edits() {
     String table = "server/lease/LeaseTable";
+    String sessions = "server/lease/LeaseSessions";
     String service = "server/frontend/QueryService";
     String reads = "client/lease/HeldLeases";
     String writes = "client/lease/WriteLeases";
@@ -63,18 +64,18 @@ public enum LeaseBug {
     return switch (this) {
       case NOFLUSH -> List.of(edit(service, "rounds > 0 &&", "false &&"));
       case ONCE -> List.of(edit(service, "steps + 1", "1"));
-      case NOGIVE -> List.of(edit(table, "writers.other(by, one.inode()) != null", "false"));
+      case NOGIVE -> List.of(edit(table, "|| hasConflictingWriter(change, inode)", ""));
       case NOREAD ->
           List.of(
               edit(
                   table,
-                  "!conflicting(by, one.inode(), contents.contains(one.inode())).isEmpty()",
+                  "!readers(by, inode, change.contents().contains(inode)).isEmpty()",
                   "false"));
       case VICTIM ->
           List.of(edit("server/lease/ChangeGate", "touched.add(new Wanted(inode, true));", ""));
       case SNAPSHOT -> List.of(edit("server/lease/RecentChanges", "others <= index", "true"));
-      case FLIGHT -> List.of(edit(table, "|| !underWay.isAlone(session.id, inode)", ""));
-      case PENDING -> List.of(edit(table, "|| session.recalls.isAsked(inode);", ";"));
+      case FLIGHT -> List.of(edit(table, "|| inFlight.hasOthers(session.id, inode)", ""));
+      case PENDING -> List.of(edit(table, "|| session.recalls.isOpen(inode)) {", ") {"));
       case OVERTAKE -> List.of(edit(reads, "released.note(inode, clock.nanos());", ""));
       case OWN ->
           List.of(
@@ -91,9 +92,10 @@ public enum LeaseBug {
                   "&& askedNanos"),
               edit(reads, "&& askedNanos - now.sinceNanos >= 0\n        && clock", "&& clock"));
       case REVIVE ->
-          List.of(edit(keeper, "held.lapsed()", "false"), edit(table, "session.lapses++;", ""));
+          List.of(
+              edit(keeper, "held.lapsed()", "false"), edit(sessions, "session.expiryCount++;", ""));
       case TRUST -> List.of(edit(keeper, "reply.believedMillis()", "2L * reply.believedMillis()"));
-      case GRACE -> List.of(edit(table, "new HashSet<>(before)", "new HashSet<>()"));
+      case GRACE -> List.of(edit(sessions, "new HashSet<>(inherited)", "new HashSet<>()"));
       case HASTY ->
           List.of(
               edit(reads, "|| clock.nanos() - now.sinceNanos <= FRONT_END_NANOS", ""),

@@ -100,9 +100,9 @@ record InjectedBug(String name, List<SourceEdit> edits, Supplier<ServerParts> pa
                 new SourceEdit(
                     "server",
                     table,
-                    "writers.other(by, one.inode()) != null",
-                    "writers.others(by, one.inode()).stream()"
-                        + ".anyMatch(id -> !sessions.containsKey(id) || !sessions.get(id).silent)"))),
+                    "|| hasConflictingWriter(change, inode)",
+                    "|| (hasConflictingWriter(change, inode) && writers.others(by, inode).stream()"
+                        + ".anyMatch(id -> sessions.get(id) == null || sessions.live(id) != null))"))),
         inSource(
             "A_DELIVERY_FOLLOWS_A_LOST_LOCK",
             List.of(
@@ -317,8 +317,8 @@ record InjectedBug(String name, List<SourceEdit> edits, Supplier<ServerParts> pa
                 new SourceEdit(
                     "server",
                     "server/lease/LeaseTable",
-                    "&& conflicting(by, inode, true).isEmpty()",
-                    "&& (given.size() > 100 || conflicting(by, inode, true).isEmpty())"))),
+                    "&& readers(by, inode, true).isEmpty()",
+                    "&& (granted.size() > 100 || readers(by, inode, true).isEmpty())"))),
         inSource(
             "A_BATCH_IS_NOT_FSYNCED",
             List.of(

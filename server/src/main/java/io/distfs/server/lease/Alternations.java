@@ -8,12 +8,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tells on which inodes sessions alternate: after each single change, another session reads or
- * changes the inode. A lease of such a one would only be recalled. This is advice, on which no
- * guarantee depends. Inodes are spread by hash; two that share a place are not found out. Not
- * thread-safe.
+ * changes the inode. A lease on such an inode would only be recalled. Inodes are hashed to slots,
+ * and two that share one go undetected. Not thread-safe.
  */
-final class HandOvers {
-  /** After so many in a row the next is expected. */
+final class Alternations {
+  /** After so many turns in a row, the next is expected. */
   private static final int IN_A_ROW = 4;
 
   /**
@@ -31,16 +30,16 @@ final class HandOvers {
   /** A new file's creation and one write. After a second write it gets its lease. */
   private static final int EARLY_CHANGES_MAX = 2;
 
-  private static final int PLACES = 1 << 12;
+  private static final int SLOTS = 1 << 12;
 
-  private final @Nullable Turn[] last = new Turn[PLACES];
+  private final @Nullable Turn[] last = new Turn[SLOTS];
 
   /** The last synchronous change of an inode, and what has followed it. */
   private static final class Turn {
     final InodeId inode;
     final SessionId by;
     final long atNanos;
-    int handOvers;
+    int inARow;
 
     /** Whether the previous change was another session's. */
     boolean isOfNewChanger;
@@ -73,61 +72,62 @@ final class HandOvers {
     }
 
     boolean alternates() {
-      return handOvers >= IN_A_ROW;
+      return inARow >= IN_A_ROW;
     }
   }
 
-  /** A change has landed that was waited for: its inodes whose next is likely to be another's. */
-  List<InodeId> changed(Entrant landed, long nowNanos) {
-    List<InodeId> passedOn = new ArrayList<>();
-    for (InodeId inode : landed.change().inodes()) {
+  /** A synchronous change was applied. Returns the inodes that another session will change next. */
+  List<InodeId> changed(Change change, long nowNanos) {
+    List<InodeId> withheld = new ArrayList<>();
+    for (InodeId inode : change.footprint().inodes()) {
       Turn before = recent(inode, nowNanos);
-      if (before != null && isEarlyChange(before, landed.by())) {
+      if (before != null && isEarlyChange(before, change.session())) {
         before.earlyChanges++;
         if (before.isBusyFile()) {
-          before.handOvers = 0;
+          before.inARow = 0;
         }
         continue;
       }
-      Turn turn = begin(inode, landed.by(), nowNanos);
+      Turn turn = begin(inode, change.session(), nowNanos);
       if (before != null && (before.isRead || !before.by.equals(turn.by))) {
-        turn.handOvers = (before.handOvers + 1) % IN_A_ROW_MAX;
+        turn.inARow = (before.inARow + 1) % IN_A_ROW_MAX;
         turn.isOfNewChanger = !before.by.equals(turn.by);
         turn.isOfEntries =
-            landed.change().entries().stream().anyMatch(entry -> entry.directory().equals(inode));
-        landed.change().created().forEach(created -> created(created, before, turn));
+            change.footprint().entries().stream()
+                .anyMatch(entry -> entry.directory().equals(inode));
+        change.footprint().created().forEach(created -> created(created, before, turn));
       }
       if (turn.alternates() && turn.isOfNewChanger) {
-        passedOn.add(inode);
+        withheld.add(inode);
       }
     }
-    return passedOn;
+    return withheld;
   }
 
   private static boolean isEarlyChange(Turn turn, SessionId by) {
     return turn.earlyChanges > 0 && !turn.isRead && turn.by.equals(by);
   }
 
-  /** A new file is expected to be handed over if the directory's previous one was. */
+  /** A new file is expected to alternate if the directory's previous one was read. */
   private void created(InodeId inode, Turn before, Turn directory) {
     Turn sibling = before.child;
     directory.hasBusyFiles = before.hasBusyFiles || (sibling != null && sibling.isBusyFile());
     Turn child = begin(inode, directory.by, directory.atNanos);
     child.earlyChanges = 1;
     if (directory.alternates() && !directory.hasBusyFiles && sibling != null && sibling.isRead) {
-      child.handOvers = IN_A_ROW;
+      child.inARow = IN_A_ROW;
     }
     directory.child = child;
   }
 
   private Turn begin(InodeId inode, SessionId by, long nowNanos) {
     Turn turn = new Turn(inode, by, nowNanos);
-    last[place(inode)] = turn;
+    last[slot(inode)] = turn;
     return turn;
   }
 
   /**
-   * A query is being answered. Returns whether to withhold a new read lease. That is never so for a
+   * A query gets its response. Returns whether to withhold a new read lease. That is never so for a
    * file: a mount fills the kernel's pages only under a lease, and would ask until it has one.
    */
   boolean queried(InodeId inode, SessionId by, long nowNanos) {
@@ -141,7 +141,7 @@ final class HandOvers {
       return false;
     }
     if (++turn.unleasedQueries > UNLEASED_QUERIES_MAX) {
-      turn.handOvers = 0;
+      turn.inARow = 0;
     }
     return turn.alternates();
   }
@@ -152,16 +152,15 @@ final class HandOvers {
     return turn != null && turn.alternates() && !turn.isOfNewChanger;
   }
 
-  boolean changesHands(InodeId inode, long nowNanos) {
+  boolean isChangedInTurn(InodeId inode, long nowNanos) {
     Turn turn = recent(inode, nowNanos);
-    return turn != null && turn.handOvers > 0 && turn.isOfNewChanger;
+    return turn != null && turn.inARow > 0 && turn.isOfNewChanger;
   }
 
-  /** Somebody had a use for a write lease. */
-  void changedAhead(InodeId inode) {
+  void writeLeaseUsed(InodeId inode) {
     Turn turn = of(inode);
     if (turn != null && turn.earlyChanges == 0) { // a new file's is kept for its directory
-      last[place(inode)] = null;
+      last[slot(inode)] = null;
     }
   }
 
@@ -171,11 +170,11 @@ final class HandOvers {
   }
 
   private @Nullable Turn of(InodeId inode) {
-    Turn there = last[place(inode)];
+    Turn there = last[slot(inode)];
     return there != null && there.inode.equals(inode) ? there : null;
   }
 
-  private static int place(InodeId inode) {
-    return (int) inode.value() & (PLACES - 1); // ids are given one after the other
+  private static int slot(InodeId inode) {
+    return (int) inode.value() & (SLOTS - 1); // IDs are consecutive
   }
 }

@@ -12,12 +12,12 @@ import java.util.Map;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/** Leases that one session was asked to give back, and has not. Not thread-safe. */
-final class Recalls {
-  /** The question may have been lost, or the answer: then it is asked again. */
+/** The recalls that one session has not yet responded to. Not thread-safe. */
+final class OpenRecalls {
+  /** A recall or its response may have been lost, so the recall is repeated after this time. */
   private static final long REPEAT_NANOS = 1_000_000_000L;
 
-  /** In the order in which they were asked for. */
+  /** The oldest first. */
   private final Map<InodeId, Open> byInode = new LinkedHashMap<>();
 
   private final Map<Long, Open> byNumber = new HashMap<>();
@@ -27,7 +27,7 @@ final class Recalls {
     final Recall recall;
     final long sinceNanos;
 
-    /** When it was last sent; null while it waits for that. */
+    /** When it was last sent; null while it is in {@link #unsent}. */
     @Nullable Long sentNanos;
 
     Open(Recall recall, long sinceNanos) {
@@ -36,7 +36,7 @@ final class Recalls {
     }
   }
 
-  boolean isAsked(InodeId inode) {
+  boolean isOpen(InodeId inode) {
     return byInode.containsKey(inode);
   }
 
@@ -48,14 +48,14 @@ final class Recalls {
     return byInode.isEmpty();
   }
 
-  /** Whether as much was asked for already. */
+  /** Whether an open recall of the inode demands at least as much. */
   boolean covers(InodeId inode, AwaitRecall.Kind kind) {
     Open known = byInode.get(inode);
     return known != null && known.recall.kind().compareTo(kind) >= 0;
   }
 
-  /** Asks for a lease; what was asked before of the same inode is no more. */
-  void ask(Recall recall, long nowNanos) {
+  /** Opens a recall, which replaces an earlier one of the same inode. */
+  void open(Recall recall, long nowNanos) {
     Open one = new Open(recall, nowNanos);
     Open before = byInode.put(recall.inode(), one);
     if (before != null) {
@@ -70,7 +70,7 @@ final class Recalls {
     return !unsent.isEmpty();
   }
 
-  /** What is to be sent now. */
+  /** Takes the recalls for one message. */
   List<Recall> send(long nowNanos) {
     List<Recall> sent = new ArrayList<>();
     while (!unsent.isEmpty() && sent.size() < AwaitRecall.RECALLS_MAX) {
@@ -81,7 +81,6 @@ final class Recalls {
     return sent;
   }
 
-  /** What was sent and not answered for a while is to be sent again. */
   void tick(long nowNanos) {
     for (Open one : byInode.values()) {
       Long sent = one.sentNanos;
@@ -92,8 +91,8 @@ final class Recalls {
     }
   }
 
-  /** One was given back: the recall, or null if there is none of this number. */
-  @Nullable Recall done(long number) {
+  /** Closes a recall and returns it; null if none with this number is open. */
+  @Nullable Recall close(long number) {
     Open one = byNumber.remove(number);
     if (one == null) {
       return null;
@@ -109,19 +108,18 @@ final class Recalls {
   void withdraw(InodeId inode) {
     Open one = byInode.get(inode);
     if (one != null) {
-      var _ = done(one.recall.number());
+      var _ = close(one.recall.number());
     }
   }
 
-  /** The session has nothing left to give back. */
   void clear() {
     byInode.clear();
     byNumber.clear();
     unsent.clear();
   }
 
-  /** How long the oldest has been open. */
-  long owedNanos(long nowNanos) {
+  /** How long the oldest has been open; 0 if none is. */
+  long oldestNanos(long nowNanos) {
     return byInode.isEmpty() ? 0 : nowNanos - byInode.values().iterator().next().sinceNanos;
   }
 }

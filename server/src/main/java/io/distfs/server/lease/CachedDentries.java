@@ -6,19 +6,19 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Until when kernels may believe names of inodes that their session has no lease of any more:
- * nobody can take that back, so who takes a name from such an inode waits. Not thread-safe.
+ * Until when kernels may cache dentries of inodes whose leases their mounts have released. A recall
+ * cannot invalidate a dentry, so an unlink or rename waits for its timeout. Not thread-safe.
  */
-final class Believed {
+final class CachedDentries {
   private final Map<InodeId, Map<SessionId, Long>> untilNanos = new HashMap<>();
 
-  void note(SessionId session, InodeId inode, long until) {
+  void add(SessionId session, InodeId inode, long until) {
     untilNanos
         .computeIfAbsent(inode, _ -> new HashMap<>())
         .merge(session, until, (known, more) -> more - known > 0 ? more : known);
   }
 
-  /** How long anybody else may believe a name of the inode; 0 if nobody does. */
+  /** How long another session's kernel may still cache a dentry of the inode; 0 if none does. */
   long leftNanos(SessionId session, InodeId inode, long nowNanos) {
     long longest = 0;
     for (Map.Entry<SessionId, Long> one : untilNanos.getOrDefault(inode, Map.of()).entrySet()) {
