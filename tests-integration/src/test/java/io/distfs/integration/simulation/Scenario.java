@@ -52,7 +52,11 @@ record Scenario(Map<Knob, Integer> knobs, List<Step> steps) {
     /** Before the last reads, servers fail one after the other, and are healed. */
     LAST_LOSSES(0, 0, 1),
     /** How long the victim's tasks run before it serves, at each start. */
-    START_MILLIS(0, 0, 0, 0, 0, 300, 2500);
+    START_MILLIS(0, 0, 0, 0, 0, 300, 2500),
+    /**
+     * Leaders use a {@link RandomGrantPolicy}. No seed chooses it: {@code --random-policy} does.
+     */
+    RANDOM_POLICY(0);
 
     private final int[] values;
 
@@ -64,8 +68,11 @@ record Scenario(Map<Knob, Integer> knobs, List<Step> steps) {
       return values[0];
     }
 
+    /**
+     * A knob without a choice takes no random number, so it does not shift the seeds' scenarios.
+     */
     int draw(RandomGenerator random) {
-      return values[random.nextInt(values.length)];
+      return values.length == 1 ? values[0] : values[random.nextInt(values.length)];
     }
   }
 
@@ -110,6 +117,12 @@ record Scenario(Map<Knob, Integer> knobs, List<Step> steps) {
 
   Scenario with(List<Step> others) {
     return new Scenario(knobs, others);
+  }
+
+  Scenario with(Knob knob, int value) {
+    Map<Knob, Integer> others = new TreeMap<>(knobs);
+    others.put(knob, value);
+    return new Scenario(others, steps);
   }
 
   Scenario without(Knob knob) {

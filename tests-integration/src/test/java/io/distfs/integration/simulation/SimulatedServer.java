@@ -9,6 +9,7 @@ import io.distfs.server.assembly.ServerParts;
 import io.distfs.server.assembly.ServerSettings;
 import io.distfs.server.assembly.SupervisedServer;
 import io.distfs.server.cluster.FolderLayout;
+import io.distfs.server.lease.GrantPolicy;
 import io.distfs.server.raft.RaftEngine;
 import io.distfs.server.raft.RaftSettings;
 import io.distfs.server.raft.ReplicatedState;
@@ -16,6 +17,7 @@ import io.distfs.server.repair.CopyClient;
 import io.distfs.server.store.StoreSettings;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.runtime.ThreadKind;
 import io.distfs.shared.transport.OtherUsers;
 import java.io.IOException;
@@ -171,6 +173,13 @@ final class SimulatedServer {
       @Override
       public CopyClient copies(CopyClient usual) {
         return injected.copies(usual);
+      }
+
+      @Override
+      public GrantPolicy grantPolicy(GrantPolicy usual) {
+        return cluster.scenario.has(Knob.RANDOM_POLICY)
+            ? new RandomGrantPolicy(Scheduler.current().random())
+            : usual;
       }
     };
   }

@@ -61,6 +61,12 @@ final class SimulationIT {
         195 + scenarios.size());
   }
 
+  @Test
+  @Tag("core")
+  void aRandomGrantPolicyKeepsAllInvariants() {
+    assertPass(SHORT_MAX, List.of("--random-policy", "51..70", "13051..13055", "16011..16015"), 30);
+  }
+
   /** {@code ./run-tests --extended} takes the first of the fresh seeds from the commit's hash. */
   @Test
   void freshSeedsAndEveryOrderOfStoredScenariosKeepAllInvariants() throws IOException {

@@ -2,6 +2,7 @@ package io.distfs.integration.simulation;
 
 import io.distfs.integration.harness.Checkout;
 import io.distfs.integration.harness.Shell;
+import io.distfs.integration.simulation.Scenario.Knob;
 import io.distfs.server.assembly.ServerParts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -70,6 +71,9 @@ final class SimulationMain implements Callable<Integer> {
 
   @Option(names = "--no-faults", description = "Leave out the faults.")
   private boolean isCalm;
+
+  @Option(names = "--random-policy", description = "Withhold leases and delay changes at random.")
+  private boolean hasRandomPolicy;
 
   @Option(
       names = "--patience",
@@ -143,11 +147,12 @@ final class SimulationMain implements Callable<Integer> {
   private Run run(String name, Scenario scenario, long order) {
     List<Step> steps =
         scenario.steps().stream().filter(step -> !isCalm || !step.action().kind.isFault()).toList();
+    Scenario chosen = hasRandomPolicy ? scenario.with(Knob.RANDOM_POLICY, 1) : scenario;
     Supplier<ServerParts> parts =
         bugName == null ? () -> ServerParts.USUAL : InjectedBug.named(bugName).parts();
     return new Run(
         name,
-        new Simulation(scenario.with(steps), order, Duration.ofSeconds(patienceSeconds), parts));
+        new Simulation(chosen.with(steps), order, Duration.ofSeconds(patienceSeconds), parts));
   }
 
   private boolean passes(Run run, Coverage coverage) {
@@ -179,7 +184,8 @@ final class SimulationMain implements Callable<Integer> {
       shrink(run.simulation, violation);
     } else {
       System.out.printf(
-          "To repeat it: ./run-tests --simulate %s [--log INFO] [--shrink]%n", run.name);
+          "To repeat it: ./run-tests --simulate %s%s [--log INFO] [--shrink]%n",
+          run.name, hasRandomPolicy ? " --random-policy" : "");
     }
     return false;
   }
