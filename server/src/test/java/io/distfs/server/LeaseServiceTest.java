@@ -1,12 +1,10 @@
 package io.distfs.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distfs.rules.row.Level;
 import io.distfs.server.assembly.ServerSettings;
 import io.distfs.shared.error.Errno;
-import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
@@ -42,13 +40,13 @@ class LeaseServiceTest {
     cluster = new InProcessCluster(folder);
   }
 
-  private void start(int servers, int level, Duration session) {
-    cluster.sessionTimeout(session).format(servers, 0, level);
-    cluster.ids().forEach(id -> cluster.startKnowing(id, level));
+  private void start(int servers, Duration session) {
+    cluster.sessionTimeout(session).format(servers, 0, Level.HIGHEST);
+    cluster.startAll();
   }
 
   private void start(int servers) {
-    start(servers, Level.HIGHEST, ServerSettings.SESSION_DEFAULT);
+    start(servers, ServerSettings.SESSION_DEFAULT);
   }
 
   private TestClient oldMount() {
@@ -133,7 +131,7 @@ class LeaseServiceTest {
   @Test
   void aSilentMountIsNotWaitedForLongerThanItsLeasesLast() {
     Duration session = Duration.ofSeconds(6); // leases lapse after half of it
-    start(1, Level.HIGHEST, session);
+    start(1, session);
     LeasingClient reader = cluster.newMount();
     TestClient old = oldMount();
     old.create("f");
@@ -173,14 +171,5 @@ class LeaseServiceTest {
     long begin = System.nanoTime();
     old.create("g");
     assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(LAPSE.dividedBy(2));
-  }
-
-  @Test
-  void thereAreNoLeasesBeforeAllServersKnowThem() {
-    start(1, Level.LEASES - 1, ServerSettings.SESSION_DEFAULT);
-    assertThatThrownBy(cluster::newMount)
-        .isInstanceOfSatisfying(
-            FsException.class, e -> assertThat(e.errno()).isEqualTo(Errno.EOPNOTSUPP));
-    assertThat(oldMount().create("f")).isNotNull();
   }
 }

@@ -2,7 +2,6 @@ package io.distfs.server.frontend;
 
 import io.distfs.rules.query.StateFacts;
 import io.distfs.rules.row.LateDeliveryTable;
-import io.distfs.rules.row.Level;
 import io.distfs.rules.row.MetaStore;
 import io.distfs.server.access.ScopeChecks;
 import io.distfs.server.lease.DelegationRecalls;
@@ -66,8 +65,6 @@ public final class LeaseService {
   private final Supplier<Timestamp> clock;
   private final MountHints hints;
 
-  private record Renewal(LeasedKeepAlive request, boolean isReadOnly) {}
-
   private record Room(boolean forBlocks, boolean forInline, Set<LeasedKeepAlive.Hint> hints) {}
 
   /** The services to whose responses it adds leases, and what it needs for that. */
@@ -97,16 +94,10 @@ public final class LeaseService {
     this.clock = context.clock();
   }
 
-  /** Answers who asks in vain; a follower may not have heard yet that there are leases. */
-  private boolean isServed(Responder responder) {
+  /** Whether this server leads. Otherwise it redirects the request. */
+  private boolean leadsOrRedirects(Responder responder) {
     if (!raft.isLeader()) {
       responder.redirect(raft.leader());
-      return false;
-    }
-    if (state.level() < Level.LEASES) {
-      responder.fail(
-          Errno.EOPNOTSUPP,
-          "leases need level %d, the cluster is at %d".formatted(Level.LEASES, state.level()));
       return false;
     }
     return true;
@@ -117,7 +108,7 @@ public final class LeaseService {
     routes.handle(MetadataRpcs.LEASED_KEEP_ALIVE, this::keepAlive);
     routes.handle(MetadataRpcs.LEASED_QUERY, this::query);
     // A follower redirects even a mutation of a later version, which it could not decode.
-    routes.handleIf(MetadataRpcs.LEASED_MUTATE, this::isServed, this::mutate);
+    routes.handleIf(MetadataRpcs.LEASED_MUTATE, this::leadsOrRedirects, this::mutate);
     routes.handle(MetadataRpcs.AWAIT_RECALL, this::awaitRecall);
     routes.handle(MetadataRpcs.FLUSH_MOUNTS, (_, call) -> flushMounts(call));
     routes.handle(MetadataRpcs.RECALLED, this::recalled);
@@ -129,17 +120,18 @@ public final class LeaseService {
   /** {@code LEASED_KEEP_ALIVE}: behind a read barrier, as {@link SessionService#keepAlive}. */
   private void keepAlive(LeasedKeepAlive request, Call<LeasedKeepAlive.Reply> call) {
     sessions.requireOwner(call.request(), request.session());
-    if (isServed(call.responder())) {
-      Renewal renewal = new Renewal(request, call.request().isReadOnly());
+    if (leadsOrRedirects(call.responder())) {
       sessions.enterKeepAlive(
-          request.session(), (snapshot, _) -> keep(renewal, snapshot, call), call.responder());
+          request.session(), (snapshot, _) -> renew(request, snapshot, call), call.responder());
     }
   }
 
-  /** The log first says that the session takes leases, for the leaders to come. */
-  private void keep(
-      Renewal renewal, MetaStore.Snapshot snapshot, Call<LeasedKeepAlive.Reply> call) {
-    LeasedKeepAlive request = renewal.request();
+  /**
+   * The log must record that the session takes leases before it gets any: later leaders wait for
+   * it.
+   */
+  private void renew(
+      LeasedKeepAlive request, MetaStore.Snapshot snapshot, Call<LeasedKeepAlive.Reply> call) {
     StateFacts facts = new StateFacts(snapshot);
     KeepAlive.Reply alive =
         sessions.renew(
@@ -147,12 +139,10 @@ public final class LeaseService {
     Room room =
         new Room(space.allowsWriteBehind(snapshot), facts.hasInlineRoom(), hints.of(snapshot));
     boolean enables =
-        request.deliversLate()
-            && state.level() >= Level.SCALE
-            && !LateDeliveryTable.isEnabled(snapshot, request.session());
+        request.deliversLate() && !LateDeliveryTable.isEnabled(snapshot, request.session());
     // It may have been marked stale since the snapshot.
     if (!enables && state.takesLeases(request.session())) {
-      reply(renewal, alive, room, call);
+      reply(request, alive, room, call);
       return;
     }
     if (manager.delegations().announceRevoked(snapshot, request.session())) {
@@ -173,7 +163,7 @@ public final class LeaseService {
             .whenComplete(
                 (outcome, failure) -> {
                   if (failure == null && outcome.errno() == Errno.OK) {
-                    reply(renewal, alive, room, call);
+                    reply(request, alive, room, call);
                   } else {
                     call.fail(Errno.EAGAIN, "the session could not be recorded; try again");
                   }
@@ -181,9 +171,8 @@ public final class LeaseService {
   }
 
   private void reply(
-      Renewal renewal, KeepAlive.Reply alive, Room room, Call<LeasedKeepAlive.Reply> call) {
-    LeasedKeepAlive request = renewal.request();
-    Generation now = manager.keepAlive(request, renewal.isReadOnly());
+      LeasedKeepAlive request, KeepAlive.Reply alive, Room room, Call<LeasedKeepAlive.Reply> call) {
+    Generation now = manager.keepAlive(request, call.request().isReadOnly());
     if (now == null) {
       call.fail(
           Errno.EAGAIN,
@@ -208,7 +197,7 @@ public final class LeaseService {
   private void query(LeasedQuery query, Call<LeasedQuery.Reply> call) {
     sessions.requireOwner(call.request(), query.session());
     queries.admit(call.request(), query.query());
-    if (!isServed(call.responder())) {
+    if (!leadsOrRedirects(call.responder())) {
       return;
     }
     queries.serve(
@@ -239,7 +228,7 @@ public final class LeaseService {
   /** {@code AWAIT_RECALL}: a long poll for recalls. */
   private void awaitRecall(AwaitRecall request, Call<AwaitRecall.Reply> call) {
     sessions.requireOwner(call.request(), request.session());
-    if (isServed(call.responder())) {
+    if (leadsOrRedirects(call.responder())) {
       manager.awaitRecall(request.session(), call);
     }
   }
@@ -247,7 +236,7 @@ public final class LeaseService {
   /** {@code RECALLED}. */
   private void recalled(Recalled recalled, Call<Empty> call) {
     sessions.requireOwner(call.request(), recalled.session());
-    if (isServed(call.responder())) {
+    if (leadsOrRedirects(call.responder())) {
       boolean wasAwaited = manager.released(recalled);
       call.reply(Empty.MESSAGE);
       if (wasAwaited) {
@@ -259,7 +248,7 @@ public final class LeaseService {
   /** {@code LEASES_EVICTED}. */
   private void evicted(LeasesEvicted report, Call<Empty> call) {
     sessions.requireOwner(call.request(), report.session());
-    if (isServed(call.responder())) {
+    if (leadsOrRedirects(call.responder())) {
       if (manager.evicted(report)) {
         call.reply(Empty.MESSAGE);
         manager.requestRound();
@@ -274,7 +263,7 @@ public final class LeaseService {
     sessions.requireOwner(call.request(), request.session());
     if (request.wanted().equals(DelegationRecalls.PENDING)) {
       call.responder().afterWhile(DELEGATION_POLL_NANOS, () -> call.reply(Empty.MESSAGE));
-    } else if (isServed(call.responder())) {
+    } else if (leadsOrRedirects(call.responder())) {
       manager.releases().awaitFree(scopes.narrow(call.request(), request), call);
     }
   }
@@ -282,7 +271,7 @@ public final class LeaseService {
   /** {@code RECALL_READERS}. */
   private void recallReaders(AwaitLease request, Call<Empty> call) {
     sessions.requireOwner(call.request(), request.session());
-    if (isServed(call.responder())) {
+    if (leadsOrRedirects(call.responder())) {
       manager.releases().awaitReaders(scopes.narrow(call.request(), request), call);
     }
   }
@@ -291,7 +280,7 @@ public final class LeaseService {
    * {@code FLUSH_MOUNTS}: behind a read barrier, since a deposed leader may not know all writers.
    */
   private void flushMounts(Call<List<AwaitedMount>> call) {
-    if (isServed(call.responder())) {
+    if (leadsOrRedirects(call.responder())) {
       sessions.afterBarrier((_, _) -> startFlush(call), call.responder());
     }
   }

@@ -50,15 +50,13 @@ final class MountHints {
               hasQuotas && usage.hasFileLimits());
       found = known;
     }
-    Set<LeasedKeepAlive.Hint> hints = EnumSet.noneOf(LeasedKeepAlive.Hint.class);
+    // Mounts of 0.4.0 fall back to older requests without this hint.
+    Set<LeasedKeepAlive.Hint> hints = EnumSet.of(LeasedKeepAlive.Hint.RESILIENCE);
     if (known.hasQuotas) {
       hints.add(LeasedKeepAlive.Hint.QUOTAS);
     }
-    if (Level.of(snapshot) >= Level.RESILIENCE) {
-      hints.add(LeasedKeepAlive.Hint.RESILIENCE);
-      if (known.hasFileLimits) {
-        hints.add(LeasedKeepAlive.Hint.FILE_LIMITS);
-      }
+    if (known.hasFileLimits) {
+      hints.add(LeasedKeepAlive.Hint.FILE_LIMITS);
     }
     if (Level.of(snapshot) >= Level.SAFE_DEFAULTS) {
       hints.add(LeasedKeepAlive.Hint.SAFE_DEFAULTS);

@@ -29,7 +29,6 @@ import io.distfs.shared.route.Call;
 import io.distfs.shared.transport.Responder;
 import io.distfs.shared.wire.CommandCodec;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -189,12 +188,8 @@ public final class LeaseManager implements SystemCommands.Gate {
     return leases.with(
         term -> {
           term.clean(id, request.clean());
-          Generation current =
-              term.sessions.keepAlive(id, request.generation(), isReadOnly, nanoClock.getAsLong());
-          if (request.takesContentLeases()) {
-            Objects.requireNonNull(term.sessions.get(id)).takesContentLeases = true;
-          }
-          return current;
+          return term.sessions.keepAlive(
+              id, request.generation(), isReadOnly, nanoClock.getAsLong());
         });
   }
 

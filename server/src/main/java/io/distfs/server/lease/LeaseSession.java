@@ -12,7 +12,6 @@ final class LeaseSession {
   /** They cover a file's bytes but no attributes. */
   final LeaseHolders.Holder contentLeases;
 
-  boolean takesContentLeases;
   long keepAliveNanos;
 
   /** Its read leases have expired, and no keep-alive has come since. */

@@ -27,12 +27,10 @@ final class RecallOutbox {
     }
   }
 
-  /** Recalls as little as a change needs and the session understands. */
+  /** Recalls as little as a change needs. */
   void recallForChange(SessionId id, InodeId inode, boolean changesContent, long nowNanos) {
-    LeaseSession session = sessions.get(id);
-    boolean sparesContent = !changesContent && session != null && session.takesContentLeases;
     AwaitRecall.Kind kind =
-        sparesContent ? AwaitRecall.Kind.DROP_ATTRIBUTES : AwaitRecall.Kind.DROP;
+        changesContent ? AwaitRecall.Kind.DROP : AwaitRecall.Kind.DROP_ATTRIBUTES;
     recall(id, inode, kind, nowNanos);
   }
 

@@ -42,13 +42,7 @@ class ContentLeaseTest {
   }
 
   private void takeContentLease() {
-    term.sessions.all().forEach(session -> session.takesContentLeases = true);
     respond(recall(List.of()), true);
-  }
-
-  @Test
-  void olderMountsGetAPlainRecall() {
-    assertThat(recall(List.of()).kind()).isEqualTo(AwaitRecall.Kind.DROP);
   }
 
   @Test
@@ -80,8 +74,6 @@ class ContentLeaseTest {
 
   @Test
   void closedFileLeavesNoLease() {
-    term.sessions.all().forEach(session -> session.takesContentLeases = true);
-
     respond(recall(List.of()), false);
 
     assertThat(term.table.holders.total().leases).isZero();
@@ -89,7 +81,6 @@ class ContentLeaseTest {
 
   @Test
   void writeSupersedesARecallOfAttributes() {
-    term.sessions.all().forEach(session -> session.takesContentLeases = true);
     Recall first = recall(List.of());
     Recall second = recall(FILE);
 
