@@ -8,11 +8,11 @@ import io.distfs.rules.row.MetaStore;
 import io.distfs.rules.row.Table;
 import io.distfs.server.store.RocksDbMetaStore;
 import io.distfs.server.store.StoreSettings;
-import io.distfs.server.upgrade.CatchUp;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.message.FeatureLevel;
 import io.distfs.shared.message.LevelPlan;
 import io.distfs.shared.message.UpgradeRequest;
 import io.distfs.shared.message.VerifyReport;
@@ -78,12 +78,14 @@ class UpgradeTest {
 
   @Test
   void serversAreUpgradedOneByOneWhileFilesChange() {
-    startAll(CatchUp.LEVEL);
+    startAll(FeatureLevel.LOWEST_SERVED);
     try (TestClient client = new TestClient(cluster.addresses());
         FileWriter writer = new FileWriter(cluster.addresses(), "f")) {
       for (ServerInfo server : cluster.map().servers()) {
         writer.awaitMore();
-        assertThat(upgrade().level()).as("one server knows nothing newer").isEqualTo(CatchUp.LEVEL);
+        assertThat(upgrade().level())
+            .as("one server knows nothing newer")
+            .isEqualTo(FeatureLevel.LOWEST_SERVED);
         cluster.stop(server.id());
         writer.awaitMore();
         cluster.startKnowing(server.id(), Level.HIGHEST);
@@ -111,7 +113,7 @@ class UpgradeTest {
   void serverThatDoesNotKnowTheLevelDoesNotStart() {
     ServerId server = new ServerId(1);
     cluster.format(3, 0);
-    assertThatThrownBy(() -> cluster.startKnowing(server, CatchUp.LEVEL))
+    assertThatThrownBy(() -> cluster.startKnowing(server, FeatureLevel.LOWEST_SERVED))
         .isInstanceOfSatisfying(
             FsException.class, e -> assertThat(e.errno()).isEqualTo(Errno.EPROTO))
         .hasMessageContaining("install the version that the other servers run");

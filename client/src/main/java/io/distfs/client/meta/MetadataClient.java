@@ -222,7 +222,7 @@ public final class MetadataClient implements AutoCloseable {
 
   /** Internal: see {@link FeatureLevel#requireSupported}. Needs no session. */
   public void requireSupportedLevel() {
-    if (leaders.level() < FeatureLevel.SCALE) {
+    if (leaders.level() < FeatureLevel.LOWEST_SERVED) {
       // The server that told it may have been behind. The leader is not, once it has served a
       // query.
       Answer _ = queryPatiently(new Query.StatFilesystem());

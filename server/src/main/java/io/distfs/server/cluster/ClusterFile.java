@@ -74,7 +74,7 @@ public record ClusterFile(
    * @throws FsException EPROTO for a version this program does not know, EINVAL for bad fields
    */
   ClusterMap toMap() {
-    if (level() < Level.FIRST || level() > Level.HIGHEST) {
+    if (formatVersion < FORMAT_VERSION || level() > Level.HIGHEST) {
       throw new FsException(
           Errno.EPROTO,
           "cluster.json of format %d, this program reads %d to %d"

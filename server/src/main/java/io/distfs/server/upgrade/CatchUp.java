@@ -39,8 +39,7 @@ import org.slf4j.LoggerFactory;
  * would apply one entry by different rules.
  */
 public final class CatchUp implements PeerRpc.Company {
-  /** The level of the previous release. */
-  public static final int LEVEL = FeatureLevel.SCALE;
+  private static final int LEVEL = FeatureLevel.LOWEST_SERVED;
 
   private static final Logger LOG = LoggerFactory.getLogger(CatchUp.class);
 

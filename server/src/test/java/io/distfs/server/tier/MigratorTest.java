@@ -237,7 +237,7 @@ final class MigratorTest {
         .singleElement()
         .extracting(Activity::detail)
         .asString()
-        .contains("storage classes", "wait");
+        .contains("storage classes", "wait for the reference index");
 
     rig.round(indexer);
     rig.settle(migrator);

@@ -13,6 +13,7 @@ import io.distfs.server.store.RocksDbMetaStore;
 import io.distfs.server.store.StoreSettings;
 import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.message.FeatureLevel;
 import io.distfs.shared.message.Introduction;
 import io.distfs.shared.transport.Greeting;
 import io.distfs.shared.transport.Identity;
@@ -48,7 +49,9 @@ class CatchUpTest {
 
   @Test
   void serverThatIsMerelyBehindFollowsThePreviousRelease() {
-    assertThat(catchUp.refusal(peer(ProtocolVersion.LOWEST, Introduction.Log.BEGUN, CatchUp.LEVEL)))
+    assertThat(
+            catchUp.refusal(
+                peer(ProtocolVersion.LOWEST, Introduction.Log.BEGUN, FeatureLevel.LOWEST_SERVED)))
         .isNull();
 
     assertThat(catchUp.isDone()).isTrue();
@@ -77,7 +80,7 @@ class CatchUpTest {
       cluster.start(cluster.ids().getLast());
 
       assertThat(client.cluster(cluster.address(cluster.leader())).local().level())
-          .isEqualTo(CatchUp.LEVEL);
+          .isEqualTo(FeatureLevel.LOWEST_SERVED);
       client.open();
       assertThat(client.create("file")).isNotNull();
     }

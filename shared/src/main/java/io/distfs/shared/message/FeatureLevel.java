@@ -65,15 +65,18 @@ public abstract class FeatureLevel {
   /** The highest this program knows. It knows all below, too. */
   public static final int HIGHEST = SAFE_DEFAULTS;
 
+  /** The level of the previous release. Only the state machine knows lower ones. */
+  public static final int LOWEST_SERVED = SCALE;
+
   protected FeatureLevel() {}
 
   /** Throws EOPNOTSUPP, with the remedy, if clients cannot use a cluster at this level. */
   public static void requireSupported(int level) {
-    if (level < SCALE) {
+    if (level < LOWEST_SERVED) {
       throw new FsException(
           Errno.EOPNOTSUPP,
           "the cluster is at feature level %d, and this version needs %d; upgrade any server that is older than 0.4.0, then run 'distfs upgrade --now'"
-              .formatted(level, SCALE));
+              .formatted(level, LOWEST_SERVED));
     }
   }
 }

@@ -12,7 +12,6 @@ import io.distfs.integration.harness.Shell;
 import io.distfs.integration.harness.TestCluster;
 import io.distfs.integration.harness.TestHosts;
 import io.distfs.integration.harness.TestHosts.Host;
-import io.distfs.server.upgrade.CatchUp;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.message.FeatureLevel;
 import java.io.IOException;
@@ -71,7 +70,7 @@ class KilledClustersIT {
   void sampleOpensWholeAndUpgrades(String commit) {
     unpack(commit);
     cluster.startAll();
-    awaitLevel(CatchUp.LEVEL, 3);
+    awaitLevel(FeatureLevel.LOWEST_SERVED, 3);
     checkFiles();
     awaitIndex();
     distfs("verify");
@@ -98,11 +97,11 @@ class KilledClustersIT {
       cluster.killAll();
       majority.forEach(ServerProcess::start);
     }
-    awaitLevel(CatchUp.LEVEL, 2);
+    awaitLevel(FeatureLevel.LOWEST_SERVED, 2);
     checkFiles();
 
     cluster.startAll();
-    awaitLevel(CatchUp.LEVEL, 3);
+    awaitLevel(FeatureLevel.LOWEST_SERVED, 3);
     distfs("status", "--wait");
     distfs("verify");
   }
@@ -128,7 +127,7 @@ class KilledClustersIT {
       server.install(Checkout::bin);
       server.start();
     }
-    awaitLevel(CatchUp.LEVEL, 3);
+    awaitLevel(FeatureLevel.LOWEST_SERVED, 3);
     checkFiles();
     distfs("verify");
   }
