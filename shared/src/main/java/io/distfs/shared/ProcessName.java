@@ -1,5 +1,6 @@
 package io.distfs.shared;
 
+import io.distfs.shared.proc.ProcessFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -15,7 +16,7 @@ public final class ProcessName {
   private static final Logger LOG = LoggerFactory.getLogger(ProcessName.class);
 
   /** See proc_pid_comm(5). */
-  private static final Path OWN = Path.of("/proc/self/comm");
+  private static final Path OWN = ProcessFiles.own("comm");
 
   private ProcessName() {}
 

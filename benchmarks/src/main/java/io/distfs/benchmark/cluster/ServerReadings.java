@@ -1,8 +1,7 @@
 package io.distfs.benchmark.cluster;
 
+import io.distfs.shared.proc.ProcessFiles;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.OptionalDouble;
 
 /** Reads a server's metrics and memory use. Stateless. */
@@ -21,10 +20,6 @@ public final class ServerReadings {
 
   /** Without the mapped block files, which are page cache. */
   public static long residentBytes(ProcessHandle process) throws IOException {
-    return Files.readAllLines(Path.of("/proc/" + process.pid() + "/status")).stream()
-        .filter(line -> line.startsWith("RssAnon:"))
-        .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")) << 10)
-        .findAny()
-        .orElseThrow(() -> new IOException("process " + process.pid() + " has exited"));
+    return ProcessFiles.of(process.pid()).status().anonymousBytes();
   }
 }

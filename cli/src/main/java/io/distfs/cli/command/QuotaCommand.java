@@ -5,10 +5,10 @@ import io.distfs.cli.place.MountedDirectory;
 import io.distfs.cli.view.QuotaView;
 import io.distfs.cli.view.SnapshotView;
 import io.distfs.client.admin.AdminSession;
-import io.distfs.client.machine.AccountNames;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.libc.Accounts;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.setting.QuotaStatus;
@@ -89,12 +89,12 @@ final class QuotaCommand {
       return ExitCodes.OK;
     }
 
-    private SettingsOwner account() throws IOException {
+    private SettingsOwner account() {
       if (user != null && group == null) {
-        return AccountNames.parse(SettingsOwner.Kind.USER, user);
+        return Accounts.parse(SettingsOwner.Kind.USER, user);
       }
       if (group != null && user == null) {
-        return AccountNames.parse(SettingsOwner.Kind.GROUP, group);
+        return Accounts.parse(SettingsOwner.Kind.GROUP, group);
       }
       throw new FsException(
           Errno.EINVAL,
@@ -144,7 +144,7 @@ final class QuotaCommand {
     }
   }
 
-  private static QuotaView view(List<QuotaStatus> quotas) throws IOException {
+  private static QuotaView view(List<QuotaStatus> quotas) {
     Map<QuotaStatus, String> names = new LinkedHashMap<>();
     for (QuotaStatus status : quotas) {
       SettingsOwner owner = status.quota().owner();
@@ -153,7 +153,7 @@ final class QuotaCommand {
           owner.kind() == SettingsOwner.Kind.DIRECTORY
               ? SnapshotView.oneLine(
                   new String(status.path().toByteArray(), StandardCharsets.UTF_8))
-              : AccountNames.name(owner));
+              : Accounts.name(owner));
     }
     return new QuotaView(names, Instant.now().getEpochSecond());
   }

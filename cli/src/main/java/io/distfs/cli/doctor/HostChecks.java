@@ -5,8 +5,8 @@ import io.distfs.shared.error.Reasons;
 import io.distfs.shared.libc.Accounts;
 import io.distfs.shared.libc.KernelRelease;
 import io.distfs.shared.mount.RequestTimeouts;
+import io.distfs.shared.proc.ProcessFiles;
 import java.io.IOException;
-import java.math.BigInteger;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -83,8 +83,7 @@ record HostChecks(Path root, Findings findings) {
   static boolean canMount() throws IOException {
     if (Accounts.own() == Accounts.ROOT) {
       int capSysAdmin = 21;
-      return new BigInteger(find(Path.of("/proc/self/status"), "CapEff:\\s+(\\w+)").group(1), 16)
-          .testBit(capSysAdmin);
+      return (ProcessFiles.SELF.status().capabilities() & (1L << capSysAdmin)) != 0;
     }
     return Stream.of(System.getenv().getOrDefault("PATH", "/usr/bin").split(":", -1))
         .flatMap(

@@ -4,18 +4,15 @@ import io.distfs.shared.libc.Accounts;
 import io.distfs.shared.mount.LocalMount;
 import io.distfs.shared.mount.MountTable;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
 /** The DistFS mounts of this machine, read from the kernel's mount table. Immutable. */
 public final class Mounts {
-  private static final String USER = "user_id=";
 
   private final List<Mount> mounts;
 
@@ -32,35 +29,27 @@ public final class Mounts {
 
   /** Those there are now. */
   public static Mounts read() throws IOException {
-    return of(MountTable.read(), Integer.toString(Accounts.own()));
+    return of(MountTable.read(), Accounts.own());
   }
 
   /**
    * Those in the table that root or this user made: anybody may mount something that calls itself
    * DistFS, and would be believed about the servers.
    */
-  static Mounts of(MountTable table, String user) {
+  static Mounts of(MountTable table, int user) {
     List<Mount> mounts = new ArrayList<>();
     for (MountTable.Mounted mounted : table.all()) {
-      if (mounted.isOurs() && isOf(mounted.options(), user)) {
+      if (mounted.isOurs() && (mounted.owner() == Accounts.ROOT || mounted.owner() == user)) {
         path(mounted.point()).ifPresent(point -> mounts.add(new Mount(point, mounted.source())));
       }
     }
     return new Mounts(mounts);
   }
 
-  private static boolean isOf(String options, String user) {
-    return Arrays.stream(options.split(","))
-        .filter(option -> option.startsWith(USER))
-        .map(option -> option.substring(USER.length()))
-        .allMatch(owner -> owner.equals("0") || owner.equals(user));
-  }
-
   /** Nothing for a name the locale cannot express: no path given here leads there. */
   private static Optional<Path> path(String bytes) {
     try {
-      byte[] name = bytes.getBytes(StandardCharsets.ISO_8859_1);
-      return Optional.of(Path.of(new String(name, StandardCharsets.UTF_8)));
+      return Optional.of(Path.of(MountTable.decoded(bytes)));
     } catch (InvalidPathException e) {
       return Optional.empty();
     }

@@ -12,11 +12,11 @@ final class MountsTest {
       Mounts.of(
           MountTable.parse(
               List.of(
-                  "/dev/vda / ext4 rw 0 0",
-                  "127.0.0.1:7400 /mnt/distfs fuse.distfs rw,nosuid 0 0",
-                  "127.0.0.1:7401,127.0.0.1:7402 /mnt/distfs/with\\040space fuse.distfs rw,user_id=0 0 0",
-                  "127.0.0.1:9999 /home/eve/\u00ff fuse.distfs rw,user_id=1001 0 0")),
-          "1000");
+                  "2 1 0:5 / / rw - ext4 /dev/vda rw",
+                  "2 1 0:5 / /mnt/distfs rw - fuse.distfs 127.0.0.1:7400 rw,nosuid",
+                  "2 1 0:5 / /mnt/distfs/with\\040space rw - fuse.distfs 127.0.0.1:7401,127.0.0.1:7402 rw,user_id=0",
+                  "2 1 0:5 / /home/eve/\u00ff rw - fuse.distfs 127.0.0.1:9999 rw,user_id=1001")),
+          1000);
 
   @Test
   void onlyDistfsMountsOfRootOrTheCallerCount() {

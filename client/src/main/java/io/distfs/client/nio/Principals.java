@@ -1,8 +1,8 @@
 package io.distfs.client.nio;
 
-import io.distfs.client.machine.AccountNames;
 import io.distfs.shared.cache.LruMap;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.libc.Accounts;
 import io.distfs.shared.setting.SettingsOwner;
 import java.io.IOException;
 import java.nio.file.attribute.GroupPrincipal;
@@ -12,12 +12,9 @@ import java.nio.file.attribute.UserPrincipalNotFoundException;
 import java.util.Collections;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Users and groups by the names that they have on this machine. Thread-safe; blocks. */
 final class Principals extends UserPrincipalLookupService {
-  private static final Logger LOG = LoggerFactory.getLogger(Principals.class);
   private static final int NAMES_MAX = 4096;
 
   private final Map<SettingsOwner, String> names =
@@ -35,12 +32,7 @@ final class Principals extends UserPrincipalLookupService {
     public String getName() {
       String name = names.get(id);
       if (name == null) {
-        try {
-          name = AccountNames.name(id);
-        } catch (IOException e) {
-          LOG.debug("getent is not available, so {} has no name", id, e);
-          name = Long.toString(id.id());
-        }
+        name = Accounts.name(id);
         names.put(id, name);
       }
       return name;
@@ -96,7 +88,7 @@ final class Principals extends UserPrincipalLookupService {
 
   private static SettingsOwner find(SettingsOwner.Kind kind, String name) throws IOException {
     try {
-      return AccountNames.parse(kind, name);
+      return Accounts.parse(kind, name);
     } catch (FsException e) {
       throw Failures.causedBy(e, new UserPrincipalNotFoundException(name));
     }

@@ -9,6 +9,7 @@ import io.distfs.csi.rpc.Calls;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.libc.FileDescriptors;
 import io.distfs.shared.libc.LibC;
+import io.distfs.shared.proc.ProcessFiles;
 import io.grpc.Status;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -63,7 +64,7 @@ record BindSource(int descriptor) implements AutoCloseable {
   }
 
   boolean isMountedAt(Path target) throws IOException {
-    return Files.isSameFile(Path.of("/proc/self/fd/" + descriptor), target);
+    return Files.isSameFile(ProcessFiles.SELF.descriptor(descriptor), target);
   }
 
   /**

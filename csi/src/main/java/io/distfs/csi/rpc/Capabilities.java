@@ -92,9 +92,8 @@ public final class Capabilities {
 
   /** The options for atime that are asked for, and that the mount does not show. */
   public static List<String> ignoredFlags(VolumeCapability capability, MountTable.Mounted mount) {
-    List<String> shown = List.of(mount.options().split(",", -1));
     return flags(capability)
-        .filter(flag -> ATIME_FLAGS.contains(flag) && !shown.contains(flag))
+        .filter(flag -> ATIME_FLAGS.contains(flag) && !mount.options().contains(flag))
         .toList();
   }
 
@@ -108,7 +107,7 @@ public final class Capabilities {
 
   /** The attributes of an existing mount. */
   public static long attributes(MountTable.Mounted mount) {
-    return attributes(Stream.of(mount.options().split(",", -1)));
+    return attributes(mount.options().stream());
   }
 
   private static long attributes(Stream<String> flags) {

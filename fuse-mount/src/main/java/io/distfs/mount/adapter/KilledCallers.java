@@ -2,11 +2,9 @@ package io.distfs.mount.adapter;
 
 import io.distfs.client.call.Cancellation;
 import io.distfs.shared.error.Errno;
+import io.distfs.shared.proc.ProcessFiles;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,9 +37,6 @@ public final class KilledCallers implements AutoCloseable {
 
   /** As long as servers take to elect another leader, and some. */
   private static final long CLOSING_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
-
-  /** Bit of SIGKILL (9) in the masks of /proc/PID/status. */
-  private static final long SIGKILL = 1L << 8;
 
   private final ObjLongConsumer<Errno> answer;
 
@@ -159,7 +154,7 @@ public final class KilledCallers implements AutoCloseable {
   private void look() {
     try {
       interrupted.removeIf(this::isDone);
-      closingSince.keySet().removeIf(pid -> !Files.exists(Path.of("/proc", pid.toString())));
+      closingSince.keySet().removeIf(pid -> !ProcessFiles.of(pid).exists());
     } catch (RuntimeException | Error e) {
       LOG.error("checking for killed callers failed", e); // and is tried again
     }
@@ -198,22 +193,13 @@ public final class KilledCallers implements AutoCloseable {
   }
 
   private static boolean isKilled(int pid) {
-    Path status = Path.of("/proc", Integer.toString(pid), "status");
     try {
-      for (String line : Files.readAllLines(status, StandardCharsets.ISO_8859_1)) {
-        if (line.startsWith("SigPnd:") || line.startsWith("ShdPnd:")) {
-          long mask = Long.parseUnsignedLong(line.substring("SigPnd:".length()).strip(), 16);
-          if ((mask & SIGKILL) != 0) {
-            return true;
-          }
-        }
-      }
-      return false;
+      return ProcessFiles.of(pid).status().isKilled();
     } catch (NoSuchFileException e) {
       LOG.debug("process {} is gone", pid, e);
       return false; // then nobody waits
     } catch (IOException e) {
-      LOG.warn("{} cannot be read: {}", status, e.toString());
+      LOG.warn("the status of process {} cannot be read: {}", pid, e.toString());
       return false;
     }
   }

@@ -3,7 +3,9 @@ package io.distfs.mount.adapter;
 import io.distfs.client.call.Waiting;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
-import java.nio.file.Path;
+import io.distfs.shared.proc.BlockingFiles;
+import io.distfs.shared.proc.ProcessFiles;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -13,18 +15,12 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads of /proc that may wait for another process, on threads of their own. Thread-safe.
- *
- * <p>A process in execve(2) closes its files under {@code exec_update_lock}, and a close can wait
- * for this daemon. Depending on the kernel, that lock also guards {@code stat}, {@code wchan},
- * {@code syscall}, {@code fdinfo} and the links, such as {@code cwd} and those in {@code ns}. Such
- * a read cannot be interrupted. {@code status}, {@code schedstat}, {@code comm} and the ID maps
- * take no lock that a process holds while it waits, and are read directly.
+ * Reads {@link BlockingFiles} on threads of their own, because the process may be waiting for this
+ * daemon. Thread-safe.
  */
 public final class ProcReads {
   private static final Logger LOG = LoggerFactory.getLogger(ProcReads.class);
@@ -52,28 +48,33 @@ public final class ProcReads {
                       }));
 
   /** The reads that have outlasted their limit, so that one process does not take all threads. */
-  private static final Map<Path, CompletableFuture<?>> OVERDUE = new ConcurrentHashMap<>();
+  private static final Map<ProcessFiles, CompletableFuture<?>> OVERDUE = new ConcurrentHashMap<>();
+
+  /** What to read of a process. */
+  public interface Read<T> {
+    T from(BlockingFiles files) throws IOException;
+  }
 
   private ProcReads() {}
 
   /**
-   * Returns the result of a read, or the fallback if there is none within the limit.
+   * Returns the result of a read, or the fallback if it fails or does not end within the limit.
    *
-   * @param subject what is read; no other read of it begins while one is overdue
+   * @param subject no other read of it begins while one is overdue
    */
-  public static <T> T within(Duration limit, Path subject, Supplier<T> read, T fallback) {
+  public static <T> T within(Duration limit, ProcessFiles subject, Read<T> read, T fallback) {
     if (OVERDUE.containsKey(subject)) {
       return fallback;
     }
     CompletableFuture<T> result;
     try {
-      result = CompletableFuture.supplyAsync(read, THREADS);
+      result = CompletableFuture.supplyAsync(() -> readNow(subject, read, fallback), THREADS);
     } catch (RejectedExecutionException _) {
-      LOG.debug("{} is not read: {} reads of /proc are blocked", subject, THREADS_MAX);
+      LOG.debug("{} is not read: {} reads of /proc are blocked", subject.directory(), THREADS_MAX);
       return fallback;
     }
     try {
-      return Waiting.on(result, limit, subject.toString());
+      return Waiting.on(result, limit, subject.directory().toString());
     } catch (FsException e) {
       if (e.errno() != Errno.ETIMEDOUT) {
         throw e;
@@ -81,6 +82,15 @@ public final class ProcReads {
       LOG.debug("{}", e.getMessage());
       OVERDUE.put(subject, result);
       var _ = result.whenComplete((_, _) -> OVERDUE.remove(subject, result));
+      return fallback;
+    }
+  }
+
+  private static <T> T readNow(ProcessFiles subject, Read<T> read, T fallback) {
+    try {
+      return read.from(subject.blocking());
+    } catch (IOException e) {
+      LOG.debug("{} cannot be inspected: {}", subject.directory(), e.toString());
       return fallback;
     }
   }

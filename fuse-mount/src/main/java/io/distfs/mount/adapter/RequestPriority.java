@@ -1,16 +1,14 @@
 package io.distfs.mount.adapter;
 
 import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.libc.LibC;
+import io.distfs.shared.proc.ProcessFiles;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.lang.foreign.Arena;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,9 +30,8 @@ public final class RequestPriority {
   private static final int PRIO_PROCESS = 0;
   private static final int CALLER = 0;
   private static final int PID = (int) ProcessHandle.current().pid();
-  private static final Path AUTOGROUP = Path.of("/proc/self/autogroup");
+  private static final Path AUTOGROUP = ProcessFiles.own("autogroup");
 
-  private static final Path THREADS = Path.of("/proc/self/task");
   private static final String COMPILER_NAME = "C2 Compiler";
 
   private RequestPriority() {}
@@ -70,28 +67,29 @@ public final class RequestPriority {
    * compiles runs already, and on a young mount it takes as much time as all requests together.
    */
   public static void takeFromCompiler() {
-    try (Stream<Path> threads = Files.list(THREADS)) {
-      threads.filter(RequestPriority::isCompiler).forEach(RequestPriority::lower);
-    } catch (IOException | UncheckedIOException e) {
+    try {
+      ProcessFiles.SELF.threads().stream()
+          .filter(RequestPriority::isCompiler)
+          .forEach(RequestPriority::lower);
+    } catch (IOException e) {
       LOG.debug("the compiler has the usual priority: {}", e.toString());
     }
   }
 
-  private static boolean isCompiler(Path thread) {
+  private static boolean isCompiler(ProcessFiles thread) {
     try {
-      return Files.readString(thread.resolve("comm"), ISO_8859_1).startsWith(COMPILER_NAME);
+      return thread.name().startsWith(COMPILER_NAME);
     } catch (IOException e) {
       LOG.debug("a thread has ended meanwhile: {}", e.toString());
       return false;
     }
   }
 
-  private static void lower(Path thread) {
-    int id = Integer.parseInt(thread.getFileName().toString());
+  private static void lower(ProcessFiles thread) {
     try {
-      addNiceness(id, -NICE);
+      addNiceness(thread.id(), -NICE);
     } catch (FsException e) {
-      LOG.debug("thread {} has the usual priority: {}", id, e.getMessage());
+      LOG.debug("thread {} has the usual priority: {}", thread.id(), e.getMessage());
     }
   }
 

@@ -44,6 +44,7 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.key.Scope;
 import io.distfs.shared.key.UserMapping;
 import io.distfs.shared.metrics.Metrics;
+import io.distfs.shared.proc.ProcessFiles;
 import io.distfs.shared.sizing.Hardware;
 import io.distfs.shared.sizing.MemorySetting;
 import io.distfs.shared.sizing.Sizes;
@@ -258,7 +259,8 @@ public final class MountAssembly {
       if (embedded != null) {
         TopFolder.giveToMaker(vfs, embedded.data());
       } else if (settings.config().get(MountKeys.OWN_ROOT)) {
-        TopFolder.giveToMaker(vfs, Path.of("/proc/self")); // which belongs to the mounting user
+        TopFolder.giveToMaker(
+            vfs, ProcessFiles.SELF.directory()); // which belongs to the mounting user
       }
       monitoring = monitoring(settings.http(settings.config()), backend.client.probe(), server);
       monitoring.calls().setSlowCall(settings.config().get(MountKeys.SLOW_CALL));

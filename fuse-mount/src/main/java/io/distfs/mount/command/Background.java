@@ -2,6 +2,7 @@ package io.distfs.mount.command;
 
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.proc.ProcessFiles;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -73,7 +74,7 @@ final class Background {
   /** This process's own command line, with where it was called. */
   private static List<String> command() throws IOException {
     Charset charset = Charset.forName(System.getProperty("sun.jnu.encoding"));
-    String line = Files.readString(Path.of("/proc/self/cmdline"), charset);
+    String line = Files.readString(ProcessFiles.own("cmdline"), charset);
     List<String> command = new ArrayList<>(List.of(line.split("\0")));
     command.add(OPTION + "=" + Path.of("").toAbsolutePath());
     return command;

@@ -12,7 +12,6 @@ import io.distfs.shared.libc.Accounts;
 import io.distfs.shared.mount.LocalMount;
 import io.distfs.shared.mount.MountTable;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -50,12 +49,7 @@ record Upgrade(Duration limit) {
     try {
       return MountTable.read().all().stream()
           .filter(MountTable.Mounted::isOurs)
-          .map(
-              mounted ->
-                  Path.of(
-                      new String(
-                          mounted.point().getBytes(StandardCharsets.ISO_8859_1),
-                          StandardCharsets.UTF_8)))
+          .map(mounted -> Path.of(MountTable.decoded(mounted.point())))
           .toList();
     } catch (IOException e) {
       throw new FsException(Errno.EIO, "the mount table cannot be read: " + Reasons.of(e), e);

@@ -5,10 +5,8 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.Credentials;
+import io.distfs.shared.proc.ProcessFiles;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -36,8 +34,6 @@ final class CapableCaller {
   static final long SETFCAP = 1L << 31;
 
   private static final Logger LOG = LoggerFactory.getLogger(CapableCaller.class);
-  private static final String EFFECTIVE = "CapEff:";
-  private static final String USER_NAMESPACE = "ns/user";
 
   /** Long, because a busy machine must not cost an administrator any rights. */
   private static final Duration LINK_LIMIT = Duration.ofSeconds(5);
@@ -94,15 +90,15 @@ final class CapableCaller {
     if (pid == 0) {
       return false; // in another pid namespace, where it cannot be seen
     }
-    Path process = Path.of("/proc", Integer.toString(pid));
+    ProcessFiles process = ProcessFiles.of(pid);
     try {
-      if ((effective(text(process, "status")) & needed) != needed) {
+      if ((process.status().capabilities() & needed) != needed) {
         return false;
       }
-      String users = text(process, "uid_map");
-      String groups = text(process, "gid_map");
+      ProcessFiles.IdMap users = process.users();
+      ProcessFiles.IdMap groups = process.groups();
       return inodes.get().stream()
-          .allMatch(inode -> isMapped(users, inode.uid()) && isMapped(groups, inode.gid()));
+          .allMatch(inode -> users.contains(inode.uid()) && groups.contains(inode.gid()));
     } catch (IOException e) {
       LOG.debug("capabilities of process {} cannot be read", pid, e);
       return false;
@@ -113,9 +109,7 @@ final class CapableCaller {
   static boolean isBoundByMode(int pid) {
     try {
       return pid != 0
-          && (effective(text(Path.of("/proc", Integer.toString(pid)), "status"))
-                  & (DAC_OVERRIDE | DAC_READ_SEARCH))
-              == 0;
+          && (ProcessFiles.of(pid).status().capabilities() & (DAC_OVERRIDE | DAC_READ_SEARCH)) == 0;
     } catch (IOException e) {
       LOG.debug("capabilities of process {} cannot be read", pid, e);
       return false;
@@ -124,48 +118,11 @@ final class CapableCaller {
 
   /** Whether a caller has CAP_SYS_ADMIN over the whole machine, not in a container's namespace. */
   static boolean isAdministrator(int pid) {
-    Path process = Path.of("/proc", Integer.toString(pid));
     return has(pid, SYS_ADMIN, List::of)
-        && ProcReads.within(LINK_LIMIT, process, () -> isInOwnUserNamespace(process), false);
-  }
-
-  private static boolean isInOwnUserNamespace(Path process) {
-    try {
-      return Files.readSymbolicLink(process.resolve(USER_NAMESPACE))
-          .equals(Files.readSymbolicLink(Path.of("/proc/self", USER_NAMESPACE)));
-    } catch (IOException e) {
-      LOG.debug("the user namespace of {} cannot be read", process, e);
-      return false;
-    }
-  }
-
-  private static String text(Path process, String file) throws IOException {
-    return Files.readString(process.resolve(file), StandardCharsets.ISO_8859_1);
-  }
-
-  /** The effective set of {@code /proc/PID/status}. */
-  static long effective(String status) {
-    return status
-        .lines()
-        .filter(line -> line.startsWith(EFFECTIVE))
-        .findFirst()
-        .map(line -> Long.parseUnsignedLong(line.substring(EFFECTIVE.length()).strip(), 16))
-        .orElse(0L);
-  }
-
-  /**
-   * Whether an id exists in a user namespace.
-   *
-   * @param map lines of first id within, first id outside, count (user_namespaces(7))
-   */
-  static boolean isMapped(String map, int id) {
-    long outside = Integer.toUnsignedLong(id);
-    return map.lines()
-        .map(line -> line.strip().split("\\s+"))
-        .anyMatch(
-            range -> {
-              long first = Long.parseLong(range[1]);
-              return outside >= first && outside - first < Long.parseLong(range[2]);
-            });
+        && ProcReads.within(
+            LINK_LIMIT,
+            ProcessFiles.of(pid),
+            files -> files.link("ns/user").equals(ProcessFiles.ownNamespace("user")),
+            false);
   }
 }

@@ -3,12 +3,11 @@ package io.distfs.mount.pagecache;
 import io.distfs.mount.adapter.KilledCallers;
 import io.distfs.mount.adapter.ProcReads;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.proc.BlockingFiles;
+import io.distfs.shared.proc.ProcessFiles;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.function.Supplier;
+import java.util.function.IntFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,59 +21,43 @@ public final class BlockedCaller implements PageCallers {
   /** Every system call that reads a file has its descriptor first, except sendfile(2): second. */
   private static final int DESCRIPTOR_ARGUMENTS = 2;
 
-  // Fields of proc_pid_stat(5), counted from the state.
-  private static final int USER_TICKS = 11;
-  private static final int SYSTEM_TICKS = 12;
-  private static final long TICK_NANOS = 10_000_000;
-
   /** For what {@link ProcReads} guards. A read takes microseconds, unless the thread is in exec. */
   private static final Duration READ_LIMIT = Duration.ofMillis(200);
 
   /** The kernel's word for a value that it does not show. */
   private static final String HIDDEN = "0";
 
-  private static final String STATE = "\nState:\t";
-
   private final KilledCallers killed;
-  private final Path proc;
+  private final IntFunction<ProcessFiles> threads;
 
   public BlockedCaller(KilledCallers killed) {
-    this(killed, Path.of("/proc"));
+    this(killed, ProcessFiles::ofThread);
   }
 
-  BlockedCaller(KilledCallers killed, Path proc) {
+  BlockedCaller(KilledCallers killed, IntFunction<ProcessFiles> threads) {
     this.killed = killed;
-    this.proc = proc;
-  }
-
-  private Path taskOf(int thread) {
-    return proc.resolve(thread + "/task/" + thread);
+    this.threads = threads;
   }
 
   @Override
   public boolean mayBeFaulting(int thread, InodeId inode) {
-    Path task = taskOf(thread);
+    ProcessFiles task = threads.apply(thread);
     return thread == 0
-        || ProcReads.within(READ_LIMIT, task, () -> mayBeFaulting(task, inode), true);
+        || ProcReads.within(READ_LIMIT, task, files -> mayBeFaulting(task, files, inode), true);
   }
 
-  private static boolean mayBeFaulting(Path task, InodeId inode) {
+  private static boolean mayBeFaulting(ProcessFiles task, BlockingFiles files, InodeId inode) {
     try {
-      // "NUMBER ARGUMENTS... SP PC" in a system call, "-1 SP PC" outside one, or "running"
-      String[] fields = Files.readString(task.resolve("syscall")).strip().split(" ", -1);
-      for (int i = 1; i <= DESCRIPTOR_ARGUMENTS && i < fields.length; i++) {
-        long argument = Long.parseUnsignedLong(fields[i].substring("0x".length()), 16);
-        Path descriptor = task.resolve("fdinfo/" + argument);
-        if (Files.exists(descriptor)
-            && Files.readAllLines(descriptor)
-                .contains("ino:\t" + Long.toUnsignedString(inode.value()))) {
+      for (long argument :
+          files.systemCallArguments().stream().limit(DESCRIPTOR_ARGUMENTS).toList()) {
+        if (files.hasOpen(argument, inode.value())) {
           return false;
         }
       }
       return true;
     } catch (IOException e) {
-      LOG.debug("thread {} cannot be inspected: {}", task, e.toString());
-      return Files.exists(task);
+      LOG.debug("thread {} cannot be inspected: {}", task.directory(), e.toString());
+      return task.exists();
     }
   }
 
@@ -84,7 +67,7 @@ public final class BlockedCaller implements PageCallers {
    */
   @Override
   public Sleep sleepOf(int thread) {
-    return thread == 0 ? Sleep.UNKNOWN : sleepIn(guarded(taskOf(thread), "wchan"));
+    return thread == 0 ? Sleep.UNKNOWN : sleepIn(waitChannel(threads.apply(thread)));
   }
 
   static Sleep sleepIn(String function) {
@@ -102,13 +85,12 @@ public final class BlockedCaller implements PageCallers {
     if (thread == 0) {
       return Progress.UNKNOWN;
     }
-    Path task = taskOf(thread);
+    ProcessFiles task = threads.apply(thread);
     try {
-      String status = text(task, "status");
       State state =
-          switch (status.charAt(status.indexOf(STATE) + STATE.length())) {
+          switch (task.status().state()) {
             case 'R' -> State.RUNNABLE;
-            case 'D' -> uninterruptibleIn(guarded(task, "wchan"));
+            case 'D' -> uninterruptibleIn(waitChannel(task));
             default -> State.IDLE;
           };
       return new Progress(state, cpuNanos(task));
@@ -126,38 +108,15 @@ public final class BlockedCaller implements PageCallers {
   }
 
   /** A kernel may be built without schedstat. */
-  private static long cpuNanos(Path task) throws IOException {
-    long nanos =
-        Files.exists(task.resolve("schedstat"))
-            ? Long.parseLong(text(task, "schedstat").split(" ", -1)[0])
-            : 0;
-    if (nanos > 0) {
-      return nanos;
-    }
-    String stat = guarded(task, "stat");
-    if (stat.equals(HIDDEN)) {
-      return 0;
-    }
-    String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
-    return (Long.parseLong(fields[USER_TICKS]) + Long.parseLong(fields[SYSTEM_TICKS])) * TICK_NANOS;
+  private static long cpuNanos(ProcessFiles task) throws IOException {
+    long nanos = task.scheduledNanos();
+    return nanos > 0
+        ? nanos
+        : ProcReads.within(READ_LIMIT, task, files -> files.stat().cpuNanos(), 0L);
   }
 
-  /** {@link #HIDDEN} if the file cannot be read in time, or at all. */
-  private static String guarded(Path task, String name) {
-    Supplier<String> read =
-        () -> {
-          try {
-            return text(task, name);
-          } catch (IOException e) {
-            LOG.debug("thread {} cannot be inspected: {}", task, e.toString());
-            return HIDDEN;
-          }
-        };
-    return ProcReads.within(READ_LIMIT, task, read, HIDDEN);
-  }
-
-  private static String text(Path task, String name) throws IOException {
-    return Files.readString(task.resolve(name), StandardCharsets.ISO_8859_1);
+  private static String waitChannel(ProcessFiles task) {
+    return ProcReads.within(READ_LIMIT, task, BlockingFiles::waitChannel, HIDDEN);
   }
 
   @Override

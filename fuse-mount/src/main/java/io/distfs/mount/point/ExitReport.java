@@ -4,6 +4,7 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.libc.Accounts;
 import io.distfs.shared.libc.FileDescriptors;
 import io.distfs.shared.libc.LibC;
+import io.distfs.shared.proc.ProcessFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +35,7 @@ public final class ExitReport {
 
   private ExitReport(Path file, int descriptor) {
     this.file = file;
-    this.opened = Path.of("/proc/self/fd/" + descriptor);
+    this.opened = ProcessFiles.SELF.descriptor(descriptor);
   }
 
   /** Creates and locks the file; null if there is no writable runtime directory. */

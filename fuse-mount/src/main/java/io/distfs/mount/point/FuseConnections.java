@@ -2,6 +2,7 @@ package io.distfs.mount.point;
 
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.libc.LibC;
+import io.distfs.shared.proc.ProcessFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,7 +42,7 @@ final class FuseConnections {
       int context = LibC.SYSCALL.call(FSOPEN, "fusectl", CLOSE_ON_EXEC);
       LibC.SYSCALL.call(FSCONFIG, context, CREATE, 0, 0, 0);
       int mount = LibC.SYSCALL.call(FSMOUNT, context, CLOSE_ON_EXEC, 0);
-      return Path.of("/proc/" + ProcessHandle.current().pid() + "/fd/" + mount);
+      return ProcessFiles.of(ProcessHandle.current().pid()).descriptor(mount);
     } catch (FsException e) {
       throw new IOException(USUAL + " is not mounted, and cannot be: " + e.errno().words(), e);
     }

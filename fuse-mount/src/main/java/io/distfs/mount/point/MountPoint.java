@@ -85,7 +85,7 @@ public final class MountPoint {
       return MountTable.read()
               .on(point)
               .filter(mounted -> mounted.isOurs() && mounted.source().equals(source))
-              .filter(mounted -> mounted.options().startsWith("rw"))
+              .filter(mounted -> mounted.options().contains("rw"))
               .isPresent()
           && DeadMount.answers(point)
           && Predicate.<InodeId>isEqual(InodeId.ROOT)

@@ -1,5 +1,6 @@
 package io.distfs.mount.point;
 
+import io.distfs.shared.proc.ProcessFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +22,7 @@ public final class OomScore {
   /** Does nothing for other users than root. */
   public static void lower() {
     if (Unmounter.isRoot()) {
-      lower(Path.of("/proc/self/oom_score_adj"));
+      lower(ProcessFiles.own("oom_score_adj"));
     }
   }
 

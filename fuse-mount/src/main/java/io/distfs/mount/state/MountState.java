@@ -8,6 +8,7 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.error.Reasons;
 import io.distfs.shared.libc.FileDescriptors;
 import io.distfs.shared.libc.LibC;
+import io.distfs.shared.proc.ProcessFiles;
 import io.distfs.shared.wire.WireReader;
 import io.distfs.shared.wire.WireWriter;
 import java.io.IOException;
@@ -16,7 +17,6 @@ import java.lang.foreign.MemorySegment;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.concurrent.locks.ReentrantLock;
@@ -75,7 +75,7 @@ public final class MountState {
     this.descriptor = descriptor;
     try (FileChannel file =
         FileChannel.open(
-            Path.of("/proc/self/fd/" + descriptor),
+            ProcessFiles.SELF.descriptor(descriptor),
             StandardOpenOption.READ,
             StandardOpenOption.WRITE)) {
       if (file.size() < BYTES) {

@@ -1,10 +1,9 @@
 package io.distfs.mount.state;
 
+import io.distfs.shared.proc.BlockingFiles;
+import io.distfs.shared.proc.ProcessFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 
 /**
  * A process, told apart from later ones with its ID. Immutable.
@@ -17,9 +16,6 @@ public record ProcessIdentity(long word) {
 
   private static final int PID_BITS = 22;
 
-  /** In proc_pid_stat(5), counted from the state, which follows the name. */
-  private static final int START_FIELD = 19;
-
   /** This process. */
   public static ProcessIdentity own() {
     return of(ProcessHandle.current().pid());
@@ -27,15 +23,12 @@ public record ProcessIdentity(long word) {
 
   /** {@link #NONE} if it is gone or a zombie. A paused process is alive. */
   public static ProcessIdentity of(long pid) {
-    Path file = Path.of("/proc/" + pid + "/stat");
+    ProcessFiles process = ProcessFiles.of(pid);
     try {
-      String stat = Files.readString(file, StandardCharsets.ISO_8859_1);
-      String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
-      return fields[0].equals("Z") || fields[0].equals("X")
-          ? NONE
-          : new ProcessIdentity((Long.parseLong(fields[START_FIELD]) << PID_BITS) | pid);
+      BlockingFiles.Stat stat = process.blocking().stat();
+      return stat.hasEnded() ? NONE : new ProcessIdentity((stat.startTicks() << PID_BITS) | pid);
     } catch (IOException e) {
-      if (Files.exists(file)) {
+      if (process.exists()) {
         throw new UncheckedIOException(e);
       }
       return NONE;
@@ -45,7 +38,7 @@ public record ProcessIdentity(long word) {
   /** The PID namespace of this process: an identity means nothing outside its own. */
   public static String namespace() {
     try {
-      return Files.readSymbolicLink(Path.of("/proc/self/ns/pid")).toString();
+      return ProcessFiles.ownNamespace("pid");
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -3,10 +3,10 @@ package io.distfs.mount.takeover;
 import io.distfs.mount.state.MountState;
 import io.distfs.mount.state.ProcessIdentity;
 import io.distfs.shared.libc.FileDescriptors;
+import io.distfs.shared.proc.ProcessFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
@@ -38,7 +38,7 @@ public record Descriptors(int device, int state) {
   boolean areOfSameMount(Descriptors other) {
     try {
       return Files.isSameFile(
-          Path.of("/proc/self/fd/" + state), Path.of("/proc/self/fd/" + other.state));
+          ProcessFiles.SELF.descriptor(state), ProcessFiles.SELF.descriptor(other.state));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

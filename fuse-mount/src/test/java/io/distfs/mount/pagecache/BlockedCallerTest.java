@@ -7,6 +7,7 @@ import io.distfs.mount.pagecache.PageCallers.Progress;
 import io.distfs.mount.pagecache.PageCallers.Sleep;
 import io.distfs.mount.pagecache.PageCallers.State;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.proc.ProcessFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -40,9 +41,8 @@ class BlockedCallerTest {
 
   @Test
   @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-  void aCallerThatIsStuckInExecIsInspectedWithinABound(@TempDir Path proc)
+  void aCallerThatIsStuckInExecIsInspectedWithinABound(@TempDir Path task)
       throws IOException, InterruptedException {
-    Path task = Files.createDirectories(proc.resolve("7/task/7"));
     Files.writeString(task.resolve("status"), "Name:\tState: R\nState:\tD (disk sleep)\n");
     Files.writeString(task.resolve("schedstat"), "5000 0 1\n");
     List<String> guarded = List.of("stat", "wchan", "syscall");
@@ -52,7 +52,7 @@ class BlockedCallerTest {
     }
 
     try (KilledCallers killed = new KilledCallers((_, _) -> {})) {
-      BlockedCaller callers = new BlockedCaller(killed, proc);
+      BlockedCaller callers = new BlockedCaller(killed, _ -> new ProcessFiles(task));
       assertThat(callers.progressOf(7)).isEqualTo(new Progress(State.BLOCKED, 5000));
       assertThat(callers.sleepOf(7)).isEqualTo(Sleep.UNKNOWN);
       assertThat(callers.mayBeFaulting(7, InodeId.ROOT)).isTrue();

@@ -33,7 +33,8 @@ final class DiskMountsTest {
       /dev/sdd /mnt/my\\040disk xfs nofail
       """
           .getBytes(StandardCharsets.ISO_8859_1);
-  private static final MountTable MOUNTED = MountTable.parse(List.of("/dev/sdc /mnt/d2 xfs rw"));
+  private static final MountTable MOUNTED =
+      MountTable.parse(List.of("2 1 8:32 / /mnt/d2 rw - xfs /dev/sdc rw"));
 
   @ParameterizedTest
   @CsvSource({

@@ -1,8 +1,8 @@
 package io.distfs.shared.input;
 
+import io.distfs.shared.proc.ProcessFiles;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 
 /** Where this program's words go: to somebody who reads them, or into a file. Stateless. */
 public final class Terminal {
@@ -29,7 +29,7 @@ public final class Terminal {
 
   private static boolean isTerminal(int stream) {
     try {
-      String device = Files.readSymbolicLink(Path.of("/proc/self/fd/" + stream)).toString();
+      String device = Files.readSymbolicLink(ProcessFiles.SELF.descriptor(stream)).toString();
       return device.startsWith("/dev/pts/") || device.startsWith("/dev/tty");
     } catch (IOException _) { // closed
       return false;

@@ -13,6 +13,7 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.proc.ProcessFiles;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
@@ -114,8 +115,8 @@ public final class InodeHandle implements AutoCloseable {
   }
 
   /** It leads to the inode itself, even if that is a symlink. */
-  private byte[] ownPath() {
-    return LibC.bytes("/proc/self/fd/" + descriptor);
+  private Path ownPath() {
+    return ProcessFiles.SELF.descriptor(descriptor);
   }
 
   /** Callers add the path to the message, so it names no function. */

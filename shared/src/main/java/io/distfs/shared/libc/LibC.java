@@ -216,11 +216,7 @@ public enum LibC {
 
   /** A path's bytes, in the encoding Java itself reads paths with. */
   public static byte[] bytes(String path) {
-    return path.getBytes(pathCharset());
-  }
-
-  static Charset pathCharset() {
-    return Charset.forName(System.getProperty("sun.jnu.encoding"));
+    return path.getBytes(Charset.forName(System.getProperty("sun.jnu.encoding")));
   }
 
   /** A C string of {@link #bytes}. */

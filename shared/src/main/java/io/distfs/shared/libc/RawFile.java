@@ -9,6 +9,7 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.proc.ProcessFiles;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -68,7 +69,7 @@ public final class RawFile implements AutoCloseable {
 
   /** A path by which this process opens the same file again, whatever became of its name. */
   public Path openPath() {
-    return Path.of("/proc/self/fd/" + descriptor);
+    return ProcessFiles.SELF.descriptor(descriptor);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.distfs.shared.logging;
 
+import io.distfs.shared.proc.ProcessFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,7 +14,7 @@ public final class Journal {
   static final int INFO = 6;
   static final int DEBUG = 7;
 
-  private static final Path STANDARD_ERROR = Path.of("/proc/self/fd/2");
+  private static final Path STANDARD_ERROR = ProcessFiles.SELF.descriptor(2);
 
   private Journal() {}
 

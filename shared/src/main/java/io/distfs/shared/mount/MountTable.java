@@ -1,24 +1,26 @@
 package io.distfs.shared.mount;
 
+import io.distfs.shared.libc.Accounts;
+import io.distfs.shared.proc.ProcessFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
-/** The mounts that this process sees, as {@code /proc/self/mounts} lists them. Immutable. */
+/** The mounts that a process sees, from proc_pid_mountinfo(5). Immutable. */
 public final class MountTable {
   private static final Pattern ESCAPE = Pattern.compile("\\\\([0-7]{3})");
-  private static final Path TABLE = Path.of("/proc/self/mounts");
-  private static final int FIELDS_MIN = 4;
 
-  private static final Path DEVICES = Path.of("/proc/self/mountinfo");
-  private static final int DEVICES_NUMBER = 2;
-  private static final int DEVICES_POINT = 4;
+  /** It ends the optional fields. No other field contains a space. */
+  private static final String SEPARATOR = " - ";
+
+  private static final String OWNER = "user_id=";
 
   private final List<Mounted> mounts;
 
@@ -27,56 +29,69 @@ public final class MountTable {
   }
 
   /**
-   * One line of the table.
+   * One line of the table. Its texts have a character for each byte; see {@link #decoded}.
    *
-   * @param point its path, a character for each byte
-   * @param options separated by commas
+   * @param device {@code major:minor}
+   * @param root the directory of the filesystem that is at the mount point
+   * @param options first {@code ro} or {@code rw}, then those of the mount and of its filesystem
    */
-  public record Mounted(String source, String point, String type, String options) {
+  public record Mounted(
+      int id,
+      int parentId,
+      String device,
+      String root,
+      String point,
+      String type,
+      String source,
+      List<String> options) {
     /** Whether it is of DistFS. */
     public boolean isOurs() {
-      return MountTable.isOurs(type);
+      return type.equals("fuse.distfs") || type.equals("fuseblk.distfs");
+    }
+
+    /** The user who made a FUSE mount; root for other mounts. */
+    public int owner() {
+      return options.stream()
+          .filter(option -> option.startsWith(OWNER))
+          .mapToInt(option -> Integer.parseUnsignedInt(option.substring(OWNER.length())))
+          .findFirst()
+          .orElse(Accounts.ROOT);
     }
   }
 
-  static boolean isOurs(String type) {
-    return type.equals("fuse.distfs") || type.equals("fuseblk.distfs");
-  }
-
-  /** The table now. Read without touching any mount: a dead one would fail or hang. */
+  /** The table of this process. Read without touching any mount: a dead one would fail or hang. */
   public static MountTable read() throws IOException {
-    return parse(Files.readAllLines(TABLE, StandardCharsets.ISO_8859_1));
+    return parse(ProcessFiles.SELF.mountInfo());
   }
 
-  /** The table in these lines, proc(5); a character stands for each byte. */
+  /** The table in these lines, which have a character for each byte. */
   public static MountTable parse(List<String> lines) {
-    List<Mounted> mounts = new ArrayList<>();
-    for (String line : lines) {
-      String[] fields = line.split(" ", -1);
-      if (fields.length >= FIELDS_MIN) {
-        mounts.add(new Mounted(unescaped(fields[0]), unescaped(fields[1]), fields[2], fields[3]));
-      }
-    }
-    return new MountTable(mounts);
+    return new MountTable(lines.stream().map(MountTable::parseLine).toList());
   }
 
-  /**
-   * The number of the device mounted last on a path, {@code major:minor}: another one means another
-   * mount. Read without touching any.
-   */
+  /** {@code ID PARENT DEVICE ROOT POINT OPTIONS [OPTIONAL...] - TYPE SOURCE OPTIONS} */
+  private static Mounted parseLine(String line) {
+    String[] halves = line.split(SEPARATOR, 2);
+    String[] mount = halves[0].split(" ", -1);
+    String[] filesystem = halves[1].split(" ", 3);
+    List<String> options = new ArrayList<>(List.of((mount[5] + "," + filesystem[2]).split(",")));
+    String access = options.contains("ro") ? "ro" : "rw"; // either of the two may forbid writes
+    options.removeAll(List.of("ro", "rw"));
+    options.addFirst(access);
+    return new Mounted(
+        Integer.parseInt(mount[0]),
+        Integer.parseInt(mount[1]),
+        mount[2],
+        unescaped(mount[3]),
+        unescaped(mount[4]),
+        filesystem[0],
+        unescaped(filesystem[1]),
+        List.copyOf(options));
+  }
+
+  /** The device mounted last on a path: another number means another mount. */
   public static Optional<String> deviceOn(Path point) throws IOException {
-    return deviceOn(point, Files.readAllLines(DEVICES, StandardCharsets.ISO_8859_1));
-  }
-
-  /** As that, in lines of {@code /proc/self/mountinfo}, proc(5). */
-  static Optional<String> deviceOn(Path point, List<String> lines) {
-    String text = bytesOf(point);
-    return lines.stream()
-        .map(line -> line.split(" ", -1))
-        .filter(fields -> fields.length > DEVICES_POINT)
-        .filter(fields -> unescaped(fields[DEVICES_POINT]).equals(text))
-        .map(fields -> fields[DEVICES_NUMBER])
-        .reduce((first, last) -> last);
+    return read().on(point).map(Mounted::device);
   }
 
   /** All of it, in the order of mounting. */
@@ -88,6 +103,18 @@ public final class MountTable {
   public Optional<Mounted> on(Path point) {
     String text = bytesOf(point);
     return mounts.stream().filter(m -> m.point().equals(text)).reduce((first, last) -> last);
+  }
+
+  /** The mount with the longest mount point above an absolute, normalized path. */
+  Optional<Mounted> holding(Path path) {
+    return Stream.iterate(path, Objects::nonNull, Path::getParent)
+        .flatMap(point -> on(point).stream())
+        .findFirst();
+  }
+
+  /** A text of {@link Mounted}, as Java reads paths. */
+  public static String decoded(String bytes) {
+    return new String(bytes.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
   }
 
   private static String bytesOf(Path point) {

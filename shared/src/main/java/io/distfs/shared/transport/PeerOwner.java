@@ -35,7 +35,7 @@ final class PeerOwner {
      * @param uid whose the other end is
      * @param own whose this process is
      */
-    @Nullable String refusal(int uid, int own) throws IOException;
+    @Nullable String refusal(int uid, int own);
   }
 
   /**

@@ -1,7 +1,6 @@
 package io.distfs.shared.transport;
 
 import io.distfs.shared.libc.Accounts;
-import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -59,7 +58,7 @@ public final class ServerTrust {
     return new ServerTrust((uid, own) -> refusal(uid, user));
   }
 
-  private static @Nullable String refusal(int uid, String user) throws IOException {
+  private static @Nullable String refusal(int uid, String user) {
     return Accounts.is(uid, user)
         ? null
         : ("it is served by user %d, who is not trusted; to trust that user, set"

@@ -1,6 +1,7 @@
 package io.distfs.shared.transport;
 
 import io.distfs.shared.libc.SocketDiag;
+import io.distfs.shared.proc.ProcessFiles;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -37,7 +38,7 @@ final class SocketOwner {
    * IPv4.
    */
   private static final List<Path> TABLES =
-      List.of(Path.of("/proc/self/net/tcp6"), Path.of("/proc/self/net/tcp"));
+      List.of(ProcessFiles.own("net/tcp6"), ProcessFiles.own("net/tcp"));
 
   private static final int LOCAL = 1;
   private static final int REMOTE = 2;

@@ -12,12 +12,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class LocalMountTest {
-  private static final List<String> TABLE =
-      List.of(
-          "1 0 8:1 / / rw - ext4 /dev/sda1 rw",
-          "2 1 0:51 / /no/a\\040b rw shared:4 - fuse.distfs one:7400 rw,user_id=1000,group_id=5",
-          "3 2 0:52 / /no/a\\040b/tmp rw - tmpfs tmpfs rw",
-          "4 1 7:0 /sub /no/bind rw - fuseblk.distfs two:7400 rw,user_id=0");
+  private static final MountTable TABLE =
+      MountTable.parse(
+          List.of(
+              "1 0 8:1 / / rw - ext4 /dev/sda1 rw",
+              "2 1 0:51 / /no/a\\040b rw shared:4 - fuse.distfs one:7400 rw,user_id=1000,group_id=5",
+              "3 2 0:52 / /no/a\\040b/tmp rw - tmpfs tmpfs rw",
+              "4 1 7:0 /sub /no/bind rw - fuseblk.distfs two:7400 rw,user_id=0"));
 
   @Test
   void pathsAreFoundThroughBindMountsAndSymlinks(@TempDir Path folder) throws IOException {

@@ -1,0 +1,5 @@
+/** What /proc/PID tells about a process or thread. */
+@NullMarked
+package io.distfs.shared.proc;
+
+import org.jspecify.annotations.NullMarked;
