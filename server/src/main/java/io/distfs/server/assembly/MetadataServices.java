@@ -61,7 +61,7 @@ public final class MetadataServices {
 
   private final MetadataContext context;
   private final Batcher batcher;
-  private final LeaseManager desk;
+  private final LeaseManager manager;
   private final SessionExpiry expiry;
   private final LateDeliveries deliveries;
   private final OrphanPositions positions;
@@ -95,14 +95,15 @@ public final class MetadataServices {
     CollectionPace pace = new CollectionPace(nanoClock.getAsLong());
 
     batcher = new Batcher(context.raft(), context.clock(), nanoClock);
-    desk = new LeaseManager(context, batcher, watch::isStale, policies);
-    commands = new SystemCommands(batcher, desk);
+    manager = new LeaseManager(context, batcher, watch::isStale, policies);
+    commands = new SystemCommands(batcher, manager);
     positions = new OrphanPositions(context, commands);
     localClients = new LocalClients(state);
     sessions = new SessionService(context, watch, readOnly, positions, scopes, localClients);
     expiry =
         new SessionExpiry(
-            context, new SessionExpiry.Parts(watch, desk.leases(), commands, readOnly, positions));
+            context,
+            new SessionExpiry.Parts(watch, manager.leases(), commands, readOnly, positions));
     space =
         new SpaceAdmission(
             new SpaceAdmission.Parts(
@@ -112,17 +113,17 @@ public final class MetadataServices {
                 readOnly::writersAmong,
                 context.clock(),
                 nanoClock));
-    LockAdmission lockAdmission = new LockAdmission(state, desk.delegations(), expiry, readOnly);
+    LockAdmission lockAdmission = new LockAdmission(state, manager.delegations(), expiry, readOnly);
     mutations =
         new MutationService(
             context,
             new MutationService.Parts(
-                sessions, space, lockAdmission, pace, desk.changes(), scopes));
+                sessions, space, lockAdmission, pace, manager.changes(), scopes));
     queries =
         new QueryService(
-            context, new QueryService.Parts(desk, space, lockAdmission, sessions, scopes));
-    deliveries = new LateDeliveries(context, watch, desk, commands);
-    desk.afterRound(
+            context, new QueryService.Parts(manager, space, lockAdmission, sessions, scopes));
+    deliveries = new LateDeliveries(context, watch, manager, commands);
+    manager.afterRound(
         () -> {
           expiry.endStaleWriters();
           deliveries.run();
@@ -131,13 +132,13 @@ public final class MetadataServices {
     state.onApplied(expiry::applied);
     state.onLeadership(new TermChanges());
 
-    locks = new LockService(context, sessions, watch, desk.delegations(), scopes);
+    locks = new LockService(context, sessions, watch, manager.delegations(), scopes);
     leases =
         new LeaseService(
             context,
             new LeaseService.Parts(
-                sessions, mutations, queries, space, commands, desk, deliveries, scopes));
-    inspect = new InspectService(context, sessions, watch, desk, locks);
+                sessions, mutations, queries, space, commands, manager, deliveries, scopes));
+    inspect = new InspectService(context, sessions, watch, manager, locks);
     verify = new VerifyService(context, verifier);
     duties = new LeaderDuties(context, commands, space, pace, expiry::allowsCollection);
   }
@@ -146,7 +147,7 @@ public final class MetadataServices {
     @Override
     public void began(long term) {
       deliveries.restart();
-      desk.began(term);
+      manager.began(term);
       expiry.restart();
       context.board().restart();
       space.restart();
@@ -154,7 +155,7 @@ public final class MetadataServices {
 
     @Override
     public void ended() {
-      desk.ended(); // first: what it let in must not stay in the queue for a later term
+      manager.ended(); // first: what it let in must not stay in the queue for a later term
       batcher.redirectQueued();
     }
   }
@@ -222,12 +223,12 @@ public final class MetadataServices {
   }
 
   LeaderFigures figures() {
-    LeaseInspection table = desk.inspection();
-    return LeaderFigures.of(context.state(), space, table.leaseCount(), table.recallCount());
+    LeaseInspection counts = manager.inspection();
+    return LeaderFigures.of(context.state(), space, counts.leaseCount(), counts.recallCount());
   }
 
   public LeaseManager leases() {
-    return desk;
+    return manager;
   }
 
   VerifyService verify() {
@@ -256,7 +257,7 @@ public final class MetadataServices {
         .add("leases", tasks.lane("distfs-leases"))
         .repeat(
             TaskSpec.onEveryServer("leases", LEASE_PERIOD).dormantUnless(tasks::isLeading),
-            desk::tick);
+            manager::tick);
     chores.repeat(TaskSpec.onEveryServer("duties", DUTY_PERIOD), this::runDuties);
     chores.repeat(TaskSpec.onLeader("verify", VERIFY_PERIOD), verify::markDaily);
   }

@@ -79,7 +79,7 @@ public final class QueryService {
 
   /** Sends the response to a query. */
   interface Replier {
-    void reply(Answer answer, ReadSet read);
+    void reply(Answer answer, ReadSet readSet);
   }
 
   /**
@@ -122,10 +122,10 @@ public final class QueryService {
               scopes.answer(
                   call.request(), request.query(), snapshot, query -> answer(query, snapshot));
           List<InodeId> inodes = List.copyOf(QueryFootprint.of(request.query()).leasable(answer));
-          ReadSet read =
+          ReadSet readSet =
               new ReadSet(request.session(), inodes, new StateFacts(snapshot).appliedIndex());
           Query needed = withoutPrefetch(request.query());
-          if (needed != null && leases.hasLateWriter(read.session(), inodes)) {
+          if (needed != null && leases.hasLateWriter(readSet.session(), inodes)) {
             // A prefetch is no reason to wait for an unresponsive mount, or to end its session.
             read(
                 new LeasedQuery(request.session(), request.sureOf(), needed),
@@ -136,13 +136,14 @@ public final class QueryService {
             return;
           }
           Runnable again = () -> read(request, call, replier, rounds - 1, false);
-          if (rounds > 0 && leases.queries().hold(read, to, again)) {
+          if (rounds > 0 && leases.queries().hold(readSet, to, again)) {
             return;
           }
-          if (skipsBarrier && !leases.leases().isCurrent(read, request.sureOf(), gate.ledNanos())) {
+          if (skipsBarrier
+              && !leases.leases().isCurrent(readSet, request.sureOf(), gate.ledNanos())) {
             read(request, call, replier, rounds, false);
           } else {
-            replier.reply(answer, read);
+            replier.reply(answer, readSet);
           }
         };
     if (skipsBarrier) {

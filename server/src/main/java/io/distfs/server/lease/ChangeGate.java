@@ -38,7 +38,7 @@ public final class ChangeGate {
   /** Several times what a responsive mount takes to release a lease. */
   private static final long DEFER_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-  /** The longest delay that a {@link GrantPolicy} can impose. */
+  /** A command that has waited for this long no longer yields, whatever the policy says. */
   private static final long YIELD_NANOS_MAX = DEFER_NANOS / 2;
 
   /** Longer than the read leases of an unresponsive mount last. */

@@ -56,7 +56,7 @@ class LeaseTableTest {
   }
 
   @Test
-  void whoNeverShowedASignOfLifeGetsNoLease() {
+  void aSessionGetsNoLeaseBeforeItsFirstKeepAlive() {
     assertThat(read()).isEmpty();
     assertThat(term.sessions.keepAlive(READER, Generation.NONE, false, 0))
         .isEqualTo(new Generation(TERM, 0));
@@ -64,7 +64,7 @@ class LeaseTableTest {
   }
 
   @Test
-  void aChangeWaitsUntilTheLeaseIsGivenBack() {
+  void aChangeWaitsUntilTheLeaseIsReleased() {
     keepAlive(READER, 0);
     read();
     assertThat(term.table.isFree(write(WRITER), 0)).isFalse();
@@ -99,7 +99,7 @@ class LeaseTableTest {
   }
 
   @Test
-  void aRecallThatIsNotAnsweredComesAgain() {
+  void aRecallWithoutAResponseIsRepeated() {
     keepAlive(READER, 0);
     read();
     term.grantor.isFreeOrRecall(write(WRITER), 0);
@@ -113,7 +113,7 @@ class LeaseTableTest {
   }
 
   @Test
-  void leasesOfASilentSessionLapseAndItHearsOfANewGeneration() {
+  void leasesOfAnUnresponsiveSessionExpireWithTheirGeneration() {
     Generation before = new Generation(TERM, 0);
     term.sessions.keepAlive(READER, before, false, 0);
     read();
@@ -126,7 +126,7 @@ class LeaseTableTest {
   }
 
   @Test
-  void aSilentReaderIsAwaitedUntilItsLeasesLapseAndAWriterUntilItsSessionEnds() {
+  void aReaderIsLateUntilItsLeasesExpireAndAWriterUntilItsSessionEnds() {
     keepAlive(READER, 0);
     keepAlive(WRITER, 0);
     term.table.writers.add(WRITER, 1, List.of(INODE));
@@ -139,7 +139,7 @@ class LeaseTableTest {
   }
 
   @Test
-  void whoOwesALeaseOrHasNotSpokenToANewLeaderIsAwaited() {
+  void anOpenRecallOrAMissingFirstKeepAliveMakesASessionLate() {
     keepAlive(READER, 0);
     read();
     term.grantor.isFreeOrRecall(write(WRITER), 0);
@@ -152,7 +152,7 @@ class LeaseTableTest {
   }
 
   @Test
-  void aSessionThatOwesAnAnswerForLongIsNotHeardAnyMore() {
+  void keepAlivesAreRefusedOnceARecallIsOverdue() {
     keepAlive(READER, 0);
     read();
     term.grantor.isFreeOrRecall(write(WRITER), 0);
@@ -165,7 +165,7 @@ class LeaseTableTest {
   }
 
   @Test
-  void aWriterGivesWayToWhoHasAskedUntilThatHasItsLease() {
+  void aWriterYieldsUntilAWaitingQueryHasItsLease() {
     keepAlive(READER, 0);
     keepAlive(WRITER, 0);
     term.table.writers.add(WRITER, 7, List.of(INODE));
@@ -178,7 +178,7 @@ class LeaseTableTest {
   }
 
   @Test
-  void whatAnotherMayHaveChangedIsAskedForFirst() {
+  void aQueryRecallsAnotherSessionsWriteLease() {
     keepAlive(WRITER, 0);
     term.table.writers.add(WRITER, 7, List.of(INODE));
     assertThat(term.grantor.isCleanOrRecall(WRITER, INODE, 0)).isTrue();
@@ -192,7 +192,7 @@ class LeaseTableTest {
   }
 
   @Test
-  void whatASessionHasGivenUpByItselfIsNotAskedFor() {
+  void aWriteLeaseThatIsReportedCleanIsNotRecalled() {
     keepAlive(WRITER, 0);
     term.table.writers.add(WRITER, 7, List.of(INODE));
     term.table.writers.add(WRITER, 8, List.of(INODE));
@@ -204,7 +204,7 @@ class LeaseTableTest {
 
   /** It may have changed more, and nobody may build on what it was before. */
   @Test
-  void whatASilentSessionMayHaveChangedWaitsForItsEnd() {
+  void aWriteLeaseOutlastsExpiryUntilItsSessionEnds() {
     keepAlive(WRITER, 0);
     term.table.writers.add(WRITER, 7, List.of(INODE));
     term.tick(Terms.TIMES.expiryNanos() + 1);
@@ -215,7 +215,7 @@ class LeaseTableTest {
   }
 
   @Test
-  void onlyWhoIsAloneMayGoOnChanging() {
+  void onlyASoleHolderGetsAWriteLease() {
     keepAlive(READER, 0);
     keepAlive(WRITER, 0);
     List<Lease> read = term.grantor.grantRead(new ReadSet(WRITER, List.of(INODE), 100));
@@ -228,14 +228,14 @@ class LeaseTableTest {
     term.clean(WRITER, 7);
     assertThat(read()).isEqualTo(read);
     assertThat(term.grantor.grantWrite(read, new Written(WRITER, 8, List.of(INODE)), 0))
-        .as("another looks")
+        .as("beside a reader")
         .isEqualTo(read);
     assertThat(term.grantor.isCleanOrRecall(READER, INODE, 0)).isTrue();
   }
 
   /** Rows of the state come by session, not in the order of the log. */
   @Test
-  void whoChangedAnInodeLongAgoDoesNotHideWhoChangesItNow() {
+  void aFormerWriterDoesNotHideTheCurrentOne() {
     SessionId third = new SessionId(99);
     keepAlive(WRITER, 0);
     term.table.writers.add(READER, 7, List.of(INODE));
@@ -248,7 +248,7 @@ class LeaseTableTest {
 
   /** Its kernel may have been read of it long before. */
   @Test
-  void whatAFlushHasMadeIsTakenBackLikeAnythingElse() {
+  void inodesThatAFlushHasCreatedAreRecalled() {
     keepAlive(READER, 0);
     term.grantor.flushed(new Written(READER, 7, List.of(INODE)), 100);
     term.clean(READER, 7);
@@ -258,11 +258,11 @@ class LeaseTableTest {
   }
 
   @Test
-  void aNewLeaderLetsNoChangeInBeforeAllHaveForgottenWhatTheLastOneSaid() {
+  void aNewLeaderAdmitsNoChangeUntilEarlierLeasesAreInvalidated() {
     TermLeases next = Terms.begin(TERM + 1, List.of(READER, WRITER), leases(8));
     assertThat(next.table.isFree(write(WRITER), 0)).isFalse();
     next.sessions.keepAlive(READER, new Generation(TERM, 0), false, 0);
-    assertThat(next.table.isFree(write(WRITER), 0)).as("heard, and not forgotten").isFalse();
+    assertThat(next.table.isFree(write(WRITER), 0)).as("still in the old generation").isFalse();
     next.sessions.keepAlive(READER, new Generation(TERM + 1, 0), false, SECOND);
     assertThat(next.table.isFree(write(WRITER), SECOND)).isTrue();
     assertThat(next.table.isFree(write(READER), SECOND)).isFalse();
@@ -271,7 +271,7 @@ class LeaseTableTest {
   }
 
   @Test
-  void whereThereAreTooManyLeasesSomeAreTakenBack() {
+  void aFullTableRecallsLeases() {
     keepAlive(READER, 0);
     for (int inode = 1; inode <= 8; inode++) {
       term.grantor.grantRead(new ReadSet(READER, List.of(new InodeId(inode)), 100));
@@ -286,7 +286,7 @@ class LeaseTableTest {
   }
 
   @Test
-  void onlyWhoIsSureOfThisGenerationIsAnsweredWithoutABarrier() {
+  void onlyAQueryOfTheCurrentGenerationSkipsTheBarrier() {
     keepAlive(READER, 0);
     assertThat(isCurrent(NOW, 1)).isTrue();
     assertThat(isCurrent(Generation.NONE, 1)).isFalse();
@@ -297,14 +297,14 @@ class LeaseTableTest {
   }
 
   @Test
-  void whatIsUnderWayMayHaveBeenCommittedByAnotherLeader() {
+  void aChangeInFlightMayHaveBeenCommittedByAnotherLeader() {
     keepAlive(READER, 0);
     term.table.inFlight.begin(change(WRITER));
     assertThat(isCurrent(NOW, 1)).isFalse();
   }
 
   @Test
-  void aWriterMayHaveToldAnotherLeaderWhatItHadDirty() {
+  void aWriterMayHaveFlushedToAnotherLeader() {
     keepAlive(READER, 0);
     keepAlive(WRITER, 0);
     read();
@@ -323,7 +323,7 @@ class LeaseTableTest {
     return new Change(by, Footprints.write(INODE), CHANGED);
   }
 
-  /** Whether who changes the inode then keeps its lease. */
+  /** Whether a session that changes the inode gets a lease with the outcome. */
   private boolean keeps(SessionId by, long now) {
     keepAlive(by, now);
     Footprint make = Footprints.create(INODE, FileName.of("x"));
@@ -333,29 +333,29 @@ class LeaseTableTest {
         .isEmpty();
   }
 
-  private void answerRecall(SessionId by) {
+  private void respondToRecall(SessionId by) {
     term.table.released(
         by, List.of(new Recalled.Done(term.table.outbox.send(by, 0).getFirst().number(), 0)), 0);
   }
 
-  /** Two change it in turns, until the next hand-over would be the fourth. */
-  private void handOverThreeTimes() {
+  /** Two change it in turns, until the next turn would be the fourth. */
+  private void alternateThreeTimes() {
     for (SessionId by : List.of(READER, WRITER, READER, WRITER)) {
       assertThat(keeps(by, 0)).isTrue();
     }
   }
 
   @Test
-  void whatChangesHandsAfterEachChangeIsTakenBackAtOnce() {
-    handOverThreeTimes();
+  void anInodeThatIsChangedInTurnIsRecalledAtOnce() {
+    alternateThreeTimes();
     assertThat(term.table.outbox.due()).isEmpty();
     assertThat(keeps(READER, 0)).isFalse();
     assertThat(term.table.outbox.send(READER, 0))
         .extracting(Recall::kind)
         .containsExactly(AwaitRecall.Kind.DROP);
     assertThat(keeps(WRITER, 0)).isFalse();
-    answerRecall(WRITER);
-    assertThat(keeps(WRITER, 0)).as("who goes on alone").isTrue();
+    respondToRecall(WRITER);
+    assertThat(keeps(WRITER, 0)).as("after two changes in a row").isTrue();
   }
 
   @Test
@@ -363,7 +363,7 @@ class LeaseTableTest {
     keepAlive(READER, 0);
     read();
     assertThat(term.budget.recallEarly(WRITER, INODE, 0)).isTrue();
-    answerRecall(READER);
+    respondToRecall(READER);
     assertThat(term.budget.recallEarly(WRITER, INODE, 0)).isFalse();
     assertThat(read()).hasSize(1);
   }
@@ -382,7 +382,7 @@ class LeaseTableTest {
   }
 
   @Test
-  void aSessionThatIsOverIsToBeToldNothing() {
+  void anEndedSessionGetsNoRecalls() {
     keepAlive(READER, 0);
     read();
     term.grantor.isFreeOrRecall(write(WRITER), 0);
@@ -399,8 +399,8 @@ class LeaseTableTest {
   }
 
   @Test
-  void whoUsesItsWriteLeaseEndsTheHandOvers() {
-    handOverThreeTimes();
+  void aWriteLeaseThatIsUsedEndsTheAlternation() {
+    alternateThreeTimes();
     term.grantor.flushed(new Written(WRITER, 7, List.of(INODE)), 100);
     term.clean(WRITER, 7);
     assertThat(keeps(READER, 0)).isTrue();
@@ -421,8 +421,8 @@ class LeaseTableTest {
   }
 
   @Test
-  void aPauseEndsTheHandOvers() {
-    handOverThreeTimes();
+  void aPauseEndsTheAlternation() {
+    alternateThreeTimes();
     assertThat(keeps(READER, SECOND)).isTrue();
   }
 }
