@@ -5,8 +5,6 @@
 launch_folder=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")
 # shellcheck source=bin/lib/java.bash
 source "$launch_folder/java.bash"
-# shellcheck source=bin/lib/limits.bash
-source "$launch_folder/limits.bash"
 # shellcheck source=bin/lib/aot.bash
 source "$launch_folder/aot.bash"
 
@@ -113,20 +111,19 @@ staying+=(
   -XX:Tier4InvocationThreshold=15000 -XX:Tier4MinInvocationThreshold=1800 -XX:Tier4CompileThreshold=45000
 )
 
-# launch NAME MAIN_CLASS JVM_OPTION... -- ARGUMENT...
-# Becomes the JVM: the process id of the caller is the one to signal and to wait for. The variable
-# `subcommands`, where set, has those with a class archive of their own, by blanks. Other runs use the
-# archive of the program called with `usual_argument`. `more_jars` names a further directory in lib/.
-# `is_trained` is set if the program may have an AOT cache, which replaces the archive.
-launch() {
-  local name=$1 main=$2 home release folder archive
-  local -a options=()
-  shift 2
-  while [[ $1 != -- ]]; do
-    options+=("$1")
-    shift
-  done
-  shift
+# Prepares the environment for a JVM, and sets the caller's `home`, `folder` and `class_path`. Exits where
+# Java or the jars of program `name` are missing.
+prepare_launch() {
+  # Arguments and paths are decoded by the locale. The caller's may not be installed (that of another
+  # machine, by ssh), or not be UTF-8: a name that is not ASCII is lost then. And what is printed has the
+  # same decimal point everywhere.
+  export LC_ALL=C.UTF-8
+  # What a site gives all its Java programs, such as another collector or a port to debug by, can keep
+  # this one from starting, and each start would tell of it.
+  unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
+
+  # In a folder that was removed meanwhile the JVM would not start.
+  pwd -P >/dev/null 2>&1 || cd /
 
   home=$(find_java_home java) || {
     explain_missing_java java
@@ -137,6 +134,28 @@ launch() {
     echo "$name is not built: ./quickstart leaves it out. Run mvn -DskipLint -Dmaven.test.skip=true package." >&2
     exit 1
   fi
+
+  # An AOT cache needs the order that it was trained with. The JVM would expand * in the directory's order.
+  printf -v class_path '%s:' "$folder"/lib/*.jar ${more_jars:+"$folder/lib/$more_jars/*"}
+  class_path=${class_path%:}
+}
+
+# launch NAME MAIN_CLASS JVM_OPTION... -- ARGUMENT...
+# Becomes the JVM: the process id of the caller is the one to signal and to wait for. The variable
+# `subcommands`, where set, has those with a class archive of their own, by blanks. Other runs use the
+# archive of the program called with `usual_argument`. `more_jars` names a further directory in lib/.
+# `is_trained` is set if the program may have an AOT cache, which replaces the archive.
+launch() {
+  local name=$1 main=$2 home release folder class_path archive
+  local -a options=()
+  shift 2
+  while [[ $1 != -- ]]; do
+    options+=("$1")
+    shift
+  done
+  shift
+
+  prepare_launch
 
   # jnr and Netty reach native memory; Java $DISTFS_JAVA_MIN would warn of each or refuse.
   options+=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)
@@ -190,32 +209,19 @@ launch() {
   # JRaft takes the JVM's own signal for suspending threads (SIGUSR2) for itself and answers it with
   # files in the working folder: a profiler would fill that, and see nothing. Give the JVM another.
   export _JAVA_SR_SIGNUM=${_JAVA_SR_SIGNUM:-38}
-  # Few malloc arenas: with one per thread, freed native memory stays resident.
+  # Few malloc arenas: see Sizes.mallocArenas.
   # A value that an earlier launcher has exported is not the user's choice.
   if [[ -z ${MALLOC_ARENA_MAX-} || $MALLOC_ARENA_MAX == "${DISTFS_DERIVED_ARENAS-}" ]]; then
     export MALLOC_ARENA_MAX=${malloc_arenas:-2} DISTFS_DERIVED_ARENAS=${malloc_arenas:-2}
   fi
   # Huge pages for native memory too: the tables that RocksDB keeps.
   export GLIBC_TUNABLES=${GLIBC_TUNABLES:-glibc.malloc.hugetlb=1}
-  # Arguments and paths are decoded by the locale. The caller's may not be installed (that of another
-  # machine, by ssh), or not be UTF-8: a name that is not ASCII is lost then. And what is printed has the
-  # same decimal point everywhere.
-  export LC_ALL=C.UTF-8
-  # What a site gives all its Java programs, such as another collector or a port to debug by, can keep
-  # this one from starting, and each start would tell of it.
-  unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
 
-  # In a folder that was removed meanwhile the JVM would not start.
-  pwd -P >/dev/null 2>&1 || cd /
-
-  # An AOT cache needs the order that it was trained with. The JVM would expand * in the directory's order.
-  local class_path
-  printf -v class_path '%s:' "$folder"/lib/*.jar ${more_jars:+"$folder/lib/$more_jars/*"}
   local -a more=()
   read -ra more <<<"${DISTFS_JAVA_OPTS-}"
   # The options go through a pipe, as what bash makes of a text of up to 64 KiB: `ps` shows the
   # program's name and arguments, and nothing has to be written anywhere.
   local from
-  exec {from}<<<"$(argument_lines "${options[@]}" "${more[@]}" -cp "${class_path%:}" "$main")"
+  exec {from}<<<"$(argument_lines "${options[@]}" "${more[@]}" -cp "$class_path" "$main")"
   exec -a "$name" "$home/bin/java" "@/proc/self/fd/$from" "$@"
 }

@@ -11,6 +11,7 @@ import io.distfs.shared.config.Config;
 import io.distfs.shared.config.ConfigKey;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.sizing.Hardware;
+import io.distfs.shared.sizing.JavaOptions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -84,7 +85,7 @@ public final class SettingsRecorder {
     if (target == null || machine == null) {
       return;
     }
-    String javaOptions = System.getenv().getOrDefault("DISTFS_JAVA_OPTS", "");
+    String javaOptions = JavaOptions.ofEnvironment().text();
     lock.lock();
     try {
       target.recordSettings(

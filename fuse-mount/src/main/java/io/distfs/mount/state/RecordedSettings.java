@@ -1,6 +1,7 @@
 package io.distfs.mount.state;
 
 import io.distfs.client.machine.MachineSnapshot;
+import io.distfs.shared.sizing.JavaOptions;
 import io.distfs.shared.wire.WireReader;
 import io.distfs.shared.wire.WireWriter;
 import java.io.ByteArrayOutputStream;
@@ -13,10 +14,10 @@ import java.util.stream.Stream;
 
 /**
  * What a daemon runs with, and what its successor uses after a crash in place of files that may
- * have changed. The first two components are lines of text, for {@code bin/lib/limits.bash}.
- * Immutable.
+ * have changed. The first two components are lines of text, which the launcher of 0.4.0 reads after
+ * a rollback. Immutable.
  *
- * @param sizes the settings from which the launcher derives memory limits, as for {@code -o}
+ * @param sizes the settings from which the JVM's limits derive, as for {@code -o}
  * @param javaOptions DISTFS_JAVA_OPTS
  * @param options the arguments of {@code -o}
  * @param values the keys that mount.yaml or the command line gave
@@ -30,7 +31,7 @@ public record RecordedSettings(
   private static final int COUNT_MAX = 0xFFFF;
 
   public RecordedSettings {
-    javaOptions = javaOptions.split("\n", 2)[0]; // the launcher ignores further lines
+    javaOptions = new JavaOptions(javaOptions).text();
     options = List.copyOf(options);
     values = Map.copyOf(values);
   }

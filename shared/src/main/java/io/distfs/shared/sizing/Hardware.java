@@ -19,7 +19,10 @@ public final class Hardware {
    * The memory, in bytes, for which the launcher has set the JVM's limits. Without it the JVM
    * belongs to an application, and DistFS takes as little as it can.
    */
-  private static final String MEMORY_PROPERTY = "distfs.memory";
+  static final String MEMORY_PROPERTY = "distfs.memory";
+
+  /** {@link Sizes#networkBytesMax}, if the user has limited direct memory. */
+  static final String NETWORK_PROPERTY = "distfs.networkMemoryMax";
 
   private static final Logger LOG = LoggerFactory.getLogger(Hardware.class);
   private static final boolean IS_SIMULATED = Boolean.getBoolean(Schedulers.PROPERTY);
@@ -29,7 +32,7 @@ public final class Hardware {
           : new Sizes(
               Runtime.getRuntime().availableProcessors(),
               Long.getLong(MEMORY_PROPERTY, Sizes.SMALL.memoryBytes()),
-              Long.getLong("distfs.networkMemoryMax", Long.MAX_VALUE));
+              Long.getLong(NETWORK_PROPERTY, Long.MAX_VALUE));
 
   private Hardware() {}
 

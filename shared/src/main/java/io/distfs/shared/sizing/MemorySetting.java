@@ -7,7 +7,7 @@ import io.distfs.shared.config.ConfigType;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The key {@code memory}, which {@code bin/lib/limits.bash} applies before the JVM starts. */
+/** The key {@code memory}, from which the {@link JvmLimits} derive. */
 public final class MemorySetting {
   private static final Logger LOG = LoggerFactory.getLogger(MemorySetting.class);
   private static final long AUTO = 0;
@@ -21,6 +21,14 @@ public final class MemorySetting {
           "Memory from which the limits of the heap, network buffers and metadata caches derive; auto is a quarter of the RAM or cgroup limit, at least 1GiB, and for a mount at most 16GiB (2GiB with --embedded).");
 
   private MemorySetting() {}
+
+  /** The bytes that a configuration gives; for auto, this machine's share up to a maximum. */
+  public static long bytes(Config config, long autoBytesMax) {
+    long given = config.get(KEY);
+    return given != AUTO
+        ? given
+        : Math.clamp(AutoMemory.ofThisProcess().bytes(), Sizes.SMALL.memoryBytes(), autoBytesMax);
+  }
 
   /** Logs the sizes in effect, followed by those that only this program has. */
   public static void log(Config config, String ownSizes) {

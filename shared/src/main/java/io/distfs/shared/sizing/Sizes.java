@@ -26,6 +26,21 @@ public record Sizes(int cores, long memoryBytes, long networkBytesMax) {
     this(cores, memoryBytes, Long.MAX_VALUE);
   }
 
+  /** The heap's limit. Beyond 30 GiB, references would take twice the space. */
+  long heapBytes() {
+    return Math.min(512 * MIB + Math.max(0, memoryBytes - SMALL.memoryBytes) / 4, 30_720 * MIB);
+  }
+
+  /** The most that the young generation needs: the rate of garbage depends on the cores. */
+  long youngBytesMax() {
+    return Math.max(304, 64L * cores) * MIB;
+  }
+
+  /** With malloc's default of one arena per thread, freed native memory would stay resident. */
+  int mallocArenas() {
+    return Math.clamp(cores / 4, 2, 16);
+  }
+
   /** A server's event loops. One encrypts about 350 MB/s, so 16 fill two links of 25 Gbit/s. */
   public int serverEventLoops() {
     return Math.clamp(cores / 2, 2, 16);
