@@ -3,7 +3,7 @@
 
 readonly unit_tools=(procps util-linux)
 readonly core_tools=(acl attr build-essential e2fsprogs fio git iproute2 psmisc python3 rsync sqlite3 xfsprogs)
-readonly extended_tools=(debhelper help2man nftables prometheus shellcheck strace systemd zip)
+readonly extended_tools=(debhelper help2man nftables prometheus shellcheck strace systemd zip zsh)
 readonly long_tools=(stress-ng fsmark dbench bonnie++ postmark postgresql debootstrap systemd-container xz-utils)
 readonly qemu_tools=(busybox-static kmod qemu-system-x86 socat xz-utils)
 

@@ -12,7 +12,6 @@ assemble_tree() { # TREE ARCHITECTURE
   local tree=$1
   mkdir -p "$tree"/{aot,etc/distfs,systemd,share/doc/distfs,share/distfs}
   cp -r "$root/bin" "$root"/target/distfs/{lib,native} "$tree/"
-  rm -r "$tree/bin/completion"
   keep_natives_of "$tree" "$2"
   make_runtime "$tree/runtime"
   # An AOT cache is valid only while the jars keep their times, and an image gives all files the same.
@@ -25,8 +24,6 @@ assemble_tree() { # TREE ARCHITECTURE
   cp -r "$root/packaging/helm" "$tree/share/distfs/"
   cp "$root"/systemd/* "$tree/systemd/"
   install -Dm 644 "$root/packaging/needrestart.conf" "$tree/etc/needrestart/conf.d/distfs.conf"
-  install -Dm 644 "$root/bin/completion/distfs.bash" "$tree/share/bash-completion/completions/distfs"
-  install -Dm 644 "$root/bin/completion/_distfs" "$tree/share/zsh/site-functions/_distfs"
   cp -r "$root"/{packaging/copyright,packaging/EPL-2.0,README.md,CHANGELOG.md,CONTRIBUTING.md,LICENSE,docs} \
     /usr/share/common-licenses/Apache-2.0 "$tree/share/doc/distfs/"
 }

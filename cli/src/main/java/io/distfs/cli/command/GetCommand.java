@@ -33,6 +33,7 @@ final class GetCommand implements Callable<Integer> {
       index = "1",
       arity = "0..1",
       paramLabel = "KEY",
+      completionCandidates = SettingKeys.class,
       description = "Print only this value. 'distfs set --help' lists the keys.")
   private @Nullable String key;
 

@@ -56,7 +56,12 @@ final class SetCommand implements Callable<Integer> {
       description = "A directory on a DistFS mount; for backups also distfs:/PATH.")
   private Path path = Path.of(".");
 
-  @Parameters(index = "1..*", arity = "1..*", paramLabel = "KEY=VALUE", description = "Settings.")
+  @Parameters(
+      index = "1..*",
+      arity = "1..*",
+      paramLabel = "KEY=VALUE",
+      completionCandidates = SettingKeys.class,
+      description = "Settings.")
   private List<String> assignments = new ArrayList<>();
 
   @Mixin private ClusterOptions options = new ClusterOptions();

@@ -115,12 +115,11 @@ class PackageIT {
     List<String> options = found(OPTION, page);
     List<String> subcommands = found(SUBCOMMAND, page);
     assertThat(options).contains("--help");
-    assertThat(completedByBash(command, "-")).as(command).containsAll(options);
-    assertThat(subcommands).as(command).isSubsetOf(completedByBash(command, ""));
-    String zsh = Files.readString(root.resolve("usr/share/zsh/vendor-completions/_distfs"));
-    assertThat(zsh).contains(options);
+    assertThat(Completion.byBash(root, command + " -")).as(command).containsAll(options);
+    assertThat(subcommands).as(command).isSubsetOf(Completion.byBash(root, command + " "));
+    assertThat(subcommands).as(command).isSubsetOf(Completion.byZsh(root, command + " "));
+    assertThat(Completion.byZsh(root, command + " --")).as(command).containsAll(options);
     for (String subcommand : subcommands) {
-      assertThat(zsh).contains(subcommand + "\\:");
       everySubcommandHasAManPageAndAllIsCompleted(command + " " + subcommand);
     }
   }
@@ -135,18 +134,11 @@ class PackageIT {
         .toList();
   }
 
-  private static List<String> completedByBash(String command, String begun) {
-    return Shell.bash(
-            """
-            COMP_WORDS=(%s '%s')
-            COMP_CWORD=$((${#COMP_WORDS[@]} - 1))
-            source '%s/usr/share/bash-completion/completions/'"$COMP_WORDS"
-            "_${COMP_WORDS/-/_}"
-            printf '%%s\\n' "${COMPREPLY[@]}"
-            """
-                .formatted(command, begun, root))
-        .lines()
-        .toList();
+  @Test
+  void settingsAndFileNamesAreCompleted() {
+    assertThat(Completion.byBash(root, "distfs get . compr")).containsExactly("compression");
+    assertThat(Completion.byZsh(root, "distfs set . compr")).contains("compression");
+    assertThat(Completion.byZsh(root, "distfs-mount --token-file usr/")).contains("sbin/");
   }
 
   @Test
