@@ -1,8 +1,6 @@
 package io.distfs.client.call;
 
 import io.distfs.shared.cluster.HostPort;
-import io.distfs.shared.error.Errno;
-import io.distfs.shared.error.FsException;
 import io.distfs.shared.message.AwaitLease;
 import io.distfs.shared.message.AwaitRecall;
 import io.distfs.shared.message.Command;
@@ -36,17 +34,11 @@ public interface LeaseCalls {
   /** Gives leases back. Over when it is sent: a leader that has not heard it asks again. */
   CompletableFuture<Void> giveBack(HostPort to, Recalled message, Duration deadline);
 
-  /** Asks for the recall of leases that are no longer used. Optional. */
-  default CompletableFuture<Void> reportEvicted(
-      HostPort to, LeasesEvicted message, Duration deadline) {
-    return CompletableFuture.completedFuture(null);
-  }
+  /** Asks for the recall of leases that are no longer used. */
+  CompletableFuture<Void> reportEvicted(HostPort to, LeasesEvicted message, Duration deadline);
 
-  /** Asks for the recall of others' read leases, and waits briefly for their release. Optional. */
-  default CompletableFuture<Void> recallReaders(
-      HostPort to, AwaitLease message, Duration deadline) {
-    return CompletableFuture.failedFuture(new FsException(Errno.EOPNOTSUPP, "no early recalls"));
-  }
+  /** Asks for the recall of others' read leases, and waits briefly for their release. */
+  CompletableFuture<Void> recallReaders(HostPort to, AwaitLease message, Duration deadline);
 
   /** Waits until others have given leases back; the answer comes late. */
   CompletableFuture<Void> awaitLease(HostPort to, AwaitLease message, Duration deadline);

@@ -44,8 +44,8 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/** {@link ServerCalls} and {@link LeaseCalls} over the wire protocol. Thread-safe. */
-public final class RpcServerCalls implements ServerCalls, LeaseCalls {
+/** {@link ServerCalls} over the wire protocol. Thread-safe. */
+public final class RpcServerCalls implements ServerCalls {
   private final RpcClient rpc;
   private final Uplink uplink;
   private final UnaryOperator<ClusterState> heard;

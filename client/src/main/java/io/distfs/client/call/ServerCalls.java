@@ -14,7 +14,6 @@ import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.KeepAlive;
 import io.distfs.shared.message.VectorRead;
 import io.distfs.shared.message.WithdrawLock;
-import io.distfs.shared.transport.LinkMonitor;
 import io.distfs.shared.transport.Payload;
 import java.time.Duration;
 import java.util.List;
@@ -27,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
  * {@link io.distfs.shared.transport.RpcClient} says. Calls of the same kind of lane to one server
  * arrive in order while its connection lives.
  */
-public interface ServerCalls extends MetaCalls, AutoCloseable {
+public interface ServerCalls extends MetaCalls, LeaseCalls, AutoCloseable {
   /** A sign of life of a session. */
   CompletableFuture<KeepAlive.Reply> keepAlive(HostPort to, KeepAlive message, Duration deadline);
 
@@ -47,14 +46,14 @@ public interface ServerCalls extends MetaCalls, AutoCloseable {
   CompletableFuture<BlockPiece.Reply> sendLastPiece(
       HostPort to, BlockPiece piece, Payload data, Duration deadline);
 
-  /** Internal: small blocks for one chain, with a reply for each; takes over the data. */
+  /** Small blocks for one chain, with a reply for each; takes over the data. */
   default CompletableFuture<List<BlockPiece.Reply>> sendBatch(
       HostPort to, BlockBatch batch, Payload data, Duration deadline) {
     data.close();
     return CompletableFuture.failedFuture(new FsException(Errno.EOPNOTSUPP, "no batches"));
   }
 
-  /** Internal: whether {@link #sendBatch} is implemented. */
+  /** Whether {@link #sendBatch} is implemented. */
   default boolean sendsBatches() {
     return false;
   }
@@ -62,7 +61,7 @@ public interface ServerCalls extends MetaCalls, AutoCloseable {
   /** A range of a block; the caller closes the payload. */
   CompletableFuture<BlockBytes> readBlock(HostPort to, BlockRead read, Duration deadline);
 
-  /** Internal: several ranges; the caller closes the payload. */
+  /** Several ranges; the caller closes the payload. */
   CompletableFuture<VectorBytes> readVector(HostPort to, VectorRead read, Duration deadline);
 
   /** Where blocks lie on that server's disk, for a client of the same machine. */
@@ -72,23 +71,17 @@ public interface ServerCalls extends MetaCalls, AutoCloseable {
   /** Gives up a block no command will name. */
   CompletableFuture<Void> abandonBlock(HostPort to, BlockAbandon message, Duration deadline);
 
-  /** Internal: whether a server accepts connections, even if it has not responded yet. */
-  default boolean acceptsConnections(HostPort server) {
-    return false;
-  }
+  /** Whether a server accepts connections, even if it has not responded yet. */
+  boolean acceptsConnections(HostPort server);
 
-  /** Internal: whether the first attempt to connect to a server has no outcome yet. */
-  default boolean isConnecting(HostPort server) {
-    return false;
-  }
+  /** Whether the first attempt to connect to a server has no outcome yet. */
+  boolean isConnecting(HostPort server);
 
-  /** Internal: makes the next calls connect, also to servers that were just unreachable. */
-  default void resetBackoff() {}
+  /** Makes the next calls connect, also to servers that were just unreachable. */
+  void resetBackoff();
 
-  /** Internal: the measurements of the uploads among these calls. */
-  default Uplink uplink() {
-    return new Uplink(new LinkMonitor());
-  }
+  /** The measurements of the uploads among these calls. */
+  Uplink uplink();
 
   @Override
   void close();
@@ -96,6 +89,6 @@ public interface ServerCalls extends MetaCalls, AutoCloseable {
   /** Bytes of a block with what is needed to verify them. The receiver closes the payload. */
   record BlockBytes(BlockRead.Reply reply, Payload payload) {}
 
-  /** Internal: as {@link BlockBytes}, for several ranges. */
+  /** As {@link BlockBytes}, for several ranges. */
   record VectorBytes(VectorRead.Reply reply, Payload payload) {}
 }

@@ -1,8 +1,8 @@
 package io.distfs.client.lease;
 
 import io.distfs.client.call.InTheWayException;
-import io.distfs.client.call.LeaseCalls;
 import io.distfs.client.call.MetaCalls;
+import io.distfs.client.call.ServerCalls;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.clock.Deadline;
 import io.distfs.shared.cluster.HostPort;
@@ -29,7 +29,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,23 +43,15 @@ public final class LeasedCalls implements MetaCalls {
 
   private static final Duration READERS_LIMIT = Duration.ofSeconds(2);
 
-  private final MetaCalls plain;
-  private final LeaseCalls leased;
+  private final ServerCalls calls;
   private final HeldLeases held;
   private final WriteLeases writes;
   private final ClientClock clock;
   private volatile Function<@Nullable InodeId, CompletableFuture<Void>> pushAhead =
       _ -> CompletableFuture.completedFuture(null);
 
-  /**
-   * Over the same connections.
-   *
-   * @param plain for when there are no leases
-   */
-  public LeasedCalls(
-      MetaCalls plain, LeaseCalls leased, HeldLeases held, WriteLeases writes, ClientClock clock) {
-    this.plain = plain;
-    this.leased = leased;
+  public LeasedCalls(ServerCalls calls, HeldLeases held, WriteLeases writes, ClientClock clock) {
+    this.calls = calls;
     this.held = held;
     this.writes = writes;
     this.clock = clock;
@@ -168,11 +159,11 @@ public final class LeasedCalls implements MetaCalls {
   private CompletableFuture<Answer> ask(HostPort to, Query query, Duration deadline) {
     SessionId session = held.session();
     if (session == null) {
-      return plain.query(to, query, deadline);
+      return calls.query(to, query, deadline);
     }
     long asked = clock.nanos();
     Generation sureOf = QueryFootprint.of(query).takesLeases() ? held.sureOf() : Generation.NONE;
-    return leased
+    return calls
         .query(to, new LeasedQuery(session, sureOf, query), deadline)
         .thenApply(
             reply -> {
@@ -193,7 +184,7 @@ public final class LeasedCalls implements MetaCalls {
     }
     long asked = clock.nanos();
     Command dressed = dressed(command);
-    return leased
+    return calls
         .mutateLeased(to, dressed, deadline)
         .thenApply(
             reply -> {
@@ -215,13 +206,13 @@ public final class LeasedCalls implements MetaCalls {
       return CompletableFuture.completedFuture(false);
     }
     var wanted = inodes.stream().map(inode -> new AwaitLease.Wanted(inode, false)).toList();
-    return leased
+    return calls
         .recallReaders(to, new AwaitLease(session, wanted), READERS_LIMIT)
         .handle((_, thrown) -> thrown == null);
   }
 
   private CompletableFuture<Outcome> plainly(HostPort to, Command command, Duration deadline) {
-    return plain
+    return calls
         .mutate(to, command, deadline)
         .thenApply(
             outcome -> {
@@ -263,7 +254,7 @@ public final class LeasedCalls implements MetaCalls {
     // A lock request waits by itself: it may have to be interruptible, and have no deadline.
     if (!reply.inTheWay().isEmpty() && !(command.mutation() instanceof Mutation.SetLock)) {
       throw new InTheWayException(
-          leased
+          calls
               .awaitLease(to, new AwaitLease(command.session(), reply.inTheWay()), AWAIT_LIMIT)
               .exceptionally(_ -> null)); // the next try tells
     }

@@ -9,7 +9,6 @@ import io.distfs.client.block.Placement;
 import io.distfs.client.cache.BlockCache;
 import io.distfs.client.cache.Validity;
 import io.distfs.client.call.Background;
-import io.distfs.client.call.LeaseCalls;
 import io.distfs.client.call.ServerCalls;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.clock.LeaderClock;
@@ -60,7 +59,6 @@ final class ClientAssembly {
   /**
    * A client that has not spoken to a server yet.
    *
-   * @param leases null if the calls know none
    * @param start schedules its background work
    * @param disconnect frees its threads, buffers and connections
    */
@@ -68,7 +66,7 @@ final class ClientAssembly {
       DistfsVfs vfs,
       FileServices files,
       Locks locks,
-      @Nullable LeaseKeeper leases,
+      LeaseKeeper leases,
       FrontEnd frontEnd,
       Executor background,
       Runnable start,
@@ -96,21 +94,17 @@ final class ClientAssembly {
     HeldLeases leases =
         new HeldLeases(clock, Validity.ofNanos(clock, settings.cacheTimeout().toNanos()));
     WriteLeases writes = new WriteLeases(leases, clock);
-    LeaseCalls leased = calls instanceof LeaseCalls known ? known : null;
-    LeasedCalls asked =
-        leased == null ? null : new LeasedCalls(calls, leased, leases, writes, clock);
+    LeasedCalls leased = new LeasedCalls(calls, leases, writes, clock);
     MetadataClient metadata =
         new MetadataClient(
             calls,
-            asked == null ? calls : asked,
+            leased,
             clock,
             new MetadataClient.Settings(
                 outside.seeds(), deadline, settings.name(), settings.soft()),
             late);
     WriteBehind behind = new WriteBehind(metadata, writes, clock, settings.writeBehind(), late);
-    if (asked != null) {
-      asked.pushUpToBy(file -> metadata.uplink().demand().until(behind.push(file)));
-    }
+    leased.pushUpToBy(file -> metadata.uplink().demand().until(behind.push(file)));
     BlockClient blocks =
         new BlockClient(
             calls, outside.placement(), maps(metadata), clock, deadline, settings.localReads());
@@ -175,22 +169,18 @@ final class ClientAssembly {
             invalidations,
             outcomes);
     LeaseKeeper keeper =
-        leased == null
-            ? null
-            : new LeaseKeeper(
-                new LeaseKeeper.Parts(
-                    metadata,
-                    leased,
-                    leases,
-                    writes,
-                    new ChangedAhead(behind, files.sync()),
-                    clock,
-                    background,
-                    late.frontEnd));
-    if (keeper != null) {
-      keeper.onDelegationRecall(delegations::recalled);
-      late.frontEnd.takeLeases = keeper::begin;
-    }
+        new LeaseKeeper(
+            new LeaseKeeper.Parts(
+                metadata,
+                calls,
+                leases,
+                writes,
+                new ChangedAhead(behind, files.sync()),
+                clock,
+                background,
+                late.frontEnd));
+    keeper.onDelegationRecall(delegations::recalled);
+    late.frontEnd.takeLeases = keeper::begin;
     Runnable disconnect =
         () -> {
           background.close();
@@ -220,9 +210,7 @@ final class ClientAssembly {
               });
           metadata.onTick(_ -> access.tick(metadata.clusterSessions()));
           metadata.onTick(_ -> delegations.tick(locks::isLocked));
-          if (keeper != null) {
-            metadata.onTick(_ -> keeper.tick());
-          }
+          metadata.onTick(_ -> keeper.tick());
         };
     DistfsVfs vfs =
         new DistfsVfs(

@@ -25,7 +25,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -83,7 +82,7 @@ public final class ResumableClient {
     this.parts = parts;
     metadata = parts.vfs().metadata();
     files = parts.files().transfer();
-    leases = Objects.requireNonNull(parts.leases());
+    leases = parts.leases();
     monitored = new DistfsClient.Monitored(parts.vfs(), parts.vfs().probe(rpc));
   }
 

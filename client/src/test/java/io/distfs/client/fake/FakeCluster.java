@@ -2,6 +2,7 @@ package io.distfs.client.fake;
 
 import io.distfs.client.block.Placement;
 import io.distfs.client.call.ServerCalls;
+import io.distfs.client.lease.FakeLeases;
 import io.distfs.client.uplink.Uplink;
 import io.distfs.rules.row.Level;
 import io.distfs.rules.row.SessionIdentity;
@@ -19,7 +20,9 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Answer;
+import io.distfs.shared.message.AwaitLease;
 import io.distfs.shared.message.AwaitLock;
+import io.distfs.shared.message.AwaitRecall;
 import io.distfs.shared.message.BlockAbandon;
 import io.distfs.shared.message.BlockLocate;
 import io.distfs.shared.message.BlockPiece;
@@ -29,9 +32,16 @@ import io.distfs.shared.message.Command;
 import io.distfs.shared.message.HealingChange;
 import io.distfs.shared.message.HeldLock;
 import io.distfs.shared.message.KeepAlive;
+import io.distfs.shared.message.Lease;
+import io.distfs.shared.message.LeasedKeepAlive;
+import io.distfs.shared.message.LeasedOutcome;
+import io.distfs.shared.message.LeasedQuery;
+import io.distfs.shared.message.LeasesEvicted;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Query;
+import io.distfs.shared.message.QueryFootprint;
+import io.distfs.shared.message.Recalled;
 import io.distfs.shared.message.VectorRead;
 import io.distfs.shared.message.WithdrawLock;
 import io.distfs.shared.transport.LinkMonitor;
@@ -60,6 +70,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Some servers in memory: one leads, by the rules of real ones, and all hold blocks. Requests are
  * carried out one after the other on a thread of its own. Thread-safe.
+ *
+ * <p>Requests without leases recall none, so a test can use them to see what is committed.
  */
 public class FakeCluster implements ServerCalls {
   /** Set to remote for clients whose upload window stays at its initial size. */
@@ -115,6 +127,9 @@ public class FakeCluster implements ServerCalls {
   public volatile int level = Level.HIGHEST;
 
   private volatile @Nullable ServerId leader = new ServerId(1);
+
+  /** The leader's leases. */
+  public final FakeLeases leases = new FakeLeases(worker);
 
   /** So many servers, three replicas or as many as there are. */
   public FakeCluster(int servers) {
@@ -292,17 +307,41 @@ public class FakeCluster implements ServerCalls {
   @Override
   public CompletableFuture<Outcome> mutate(HostPort to, Command command, Duration deadline) {
     ByteBuffer _ = CommandCodec.encode(command); // throws here, as the real one does
-    return call(
-        to,
-        command,
-        () -> {
-          if (!(command.mutation() instanceof Mutation.ReportHeld
-              || command.mutation() instanceof Mutation.NotYet)) {
-            mutations.incrementAndGet();
-          }
-          requireLeader(to);
-          return apply(command);
-        });
+    return call(to, command, () -> receive(to, command));
+  }
+
+  @Override
+  public CompletableFuture<LeasedOutcome> mutateLeased(
+      HostPort to, Command command, Duration deadline) {
+    ByteBuffer _ = CommandCodec.encode(command);
+    return call(to, command, () -> receiveLeased(to, command));
+  }
+
+  private Outcome receive(HostPort to, Command command) {
+    if (!(command.mutation() instanceof Mutation.ReportHeld)) {
+      mutations.incrementAndGet();
+    }
+    requireLeader(to);
+    return apply(command);
+  }
+
+  private LeasedOutcome receiveLeased(HostPort to, Command command) {
+    // A flush is never deferred: its callers were told that it is done.
+    boolean isFlush = command.mutation() instanceof Mutation.Together all && all.flush();
+    List<InodeId> conflicts =
+        isFlush || !history.isNext(command)
+            ? List.of()
+            : leases.leasedByOthers(command.session(), state.changedBy(command.mutation()));
+    if (conflicts.isEmpty()) {
+      return leases.grant(command, receive(to, command));
+    }
+    requireLeader(to);
+    Mutation deferral = new Mutation.NotYet(); // uses up the sequence number
+    return new LeasedOutcome(
+        leases.generation(),
+        List.of(),
+        conflicts.stream().map(inode -> new AwaitLease.Wanted(inode, false)).toList(),
+        apply(new Command(command.session(), command.sequence(), command.lowestOpen(), deferral)));
   }
 
   private Outcome apply(Command command) {
@@ -313,21 +352,94 @@ public class FakeCluster implements ServerCalls {
             new Command(command.session(), command.sequence(), command.lowestOpen(), mutation));
     history.note(command, outcome);
     waits.applied(command, outcome);
+    if (mutation instanceof Mutation.CloseSession || mutation instanceof Mutation.ExpireSession) {
+      leases.retain(state.facts()::hasSession);
+    }
     return outcome;
   }
 
   @Override
   public CompletableFuture<Answer> query(HostPort to, Query query, Duration deadline) {
-    return call(
-        to,
-        query,
-        () -> {
-          if (!(query instanceof Query.OrphansAfter)) {
-            queries.incrementAndGet();
-          }
-          requireLeader(to);
-          return state.answer(query, obstacles::room);
-        });
+    return call(to, query, () -> answer(to, query));
+  }
+
+  @Override
+  public CompletableFuture<LeasedQuery.Reply> query(
+      HostPort to, LeasedQuery message, Duration deadline) {
+    leases.sureOf = message.sureOf();
+    Function<Query, Answer> computed = leases.leasedAnswers;
+    if (computed == null) {
+      return call(to, message.query(), () -> answerLeased(to, message))
+          .thenCompose(
+              attempt ->
+                  attempt.reply != null
+                      ? CompletableFuture.completedFuture(attempt.reply)
+                      : leases
+                          .recall(message.session(), attempt.writtenByOthers)
+                          .thenCompose(_ -> query(to, message, deadline)));
+    }
+    Answer answer = computed.apply(message.query());
+    List<Lease> granted =
+        QueryFootprint.of(message.query()).cached(answer).stream()
+            .map(inode -> new Lease(inode, Lease.Kind.READ))
+            .toList();
+    return CompletableFuture.completedFuture(
+        new LeasedQuery.Reply(leases.generation(), granted, answer));
+  }
+
+  private Answer answer(HostPort to, Query query) {
+    if (!(query instanceof Query.OrphansAfter)) {
+      queries.incrementAndGet();
+    }
+    requireLeader(to);
+    return state.answer(query, obstacles::room);
+  }
+
+  /** Without a reply if other sessions must first commit what they may have written behind. */
+  private record Attempt(LeasedQuery.@Nullable Reply reply, List<InodeId> writtenByOthers) {}
+
+  private Attempt answerLeased(HostPort to, LeasedQuery message) {
+    Answer answer = answer(to, message.query());
+    QueryFootprint footprint = QueryFootprint.of(message.query());
+    Set<InodeId> read = new HashSet<>(footprint.inodes());
+    read.addAll(footprint.cached(answer));
+    List<InodeId> written = leases.writtenByOthers(message.session(), read);
+    return new Attempt(written.isEmpty() ? leases.grant(message, answer) : null, written);
+  }
+
+  @Override
+  public CompletableFuture<Void> awaitLease(HostPort to, AwaitLease message, Duration deadline) {
+    return leases.recall(
+        message.session(), message.wanted().stream().map(AwaitLease.Wanted::inode).toList());
+  }
+
+  @Override
+  public CompletableFuture<Void> recallReaders(HostPort to, AwaitLease message, Duration deadline) {
+    return awaitLease(to, message, deadline);
+  }
+
+  @Override
+  public CompletableFuture<AwaitRecall.Reply> awaitRecall(
+      HostPort to, AwaitRecall message, Duration deadline) {
+    return leases.awaitRecall(message.session());
+  }
+
+  @Override
+  public CompletableFuture<Void> giveBack(HostPort to, Recalled message, Duration deadline) {
+    leases.release(message);
+    return CompletableFuture.completedFuture(null);
+  }
+
+  @Override
+  public CompletableFuture<Void> reportEvicted(
+      HostPort to, LeasesEvicted message, Duration deadline) {
+    return CompletableFuture.completedFuture(null);
+  }
+
+  @Override
+  public CompletableFuture<LeasedKeepAlive.Reply> keepAlive(
+      HostPort to, LeasedKeepAlive message, Duration deadline) {
+    return keepAlive(to, new KeepAlive(message.session()), deadline).thenApply(leases::renew);
   }
 
   @Override
@@ -451,12 +563,25 @@ public class FakeCluster implements ServerCalls {
         });
   }
 
-  /** Several clients share the cluster, and each closes its calls: the daemon thread just stays. */
+  @Override
+  public boolean acceptsConnections(HostPort server) {
+    return false;
+  }
+
+  @Override
+  public boolean isConnecting(HostPort server) {
+    return false;
+  }
+
+  @Override
+  public void resetBackoff() {}
+
   @Override
   public Uplink uplink() {
     return new Uplink(link);
   }
 
+  /** Several clients share the cluster, and each closes its calls: the daemon thread just stays. */
   @Override
   public void close() {}
 

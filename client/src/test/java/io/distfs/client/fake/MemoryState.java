@@ -22,12 +22,15 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Command;
+import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.HeldLock;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.message.Result;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 
@@ -81,6 +84,24 @@ final class MemoryState {
     return answer(new Query.GetFileMap(inode, offset, length)) instanceof Answer.Map found
         ? found.map().segments()
         : List.of();
+  }
+
+  /** The existing inodes that a mutation would change. */
+  Set<InodeId> changedBy(Mutation mutation) {
+    Set<InodeId> changed = new HashSet<>();
+    if (mutation instanceof Mutation.Together together) {
+      together.parts().forEach(part -> changed.addAll(changedBy(part.mutation())));
+      return changed;
+    }
+    Footprint footprint = Footprint.of(mutation);
+    changed.addAll(footprint.inodes());
+    for (Footprint.Entry entry : footprint.removed()) {
+      if (answer(new Query.Lookup(entry.directory(), List.of(entry.name()), 0))
+          instanceof Answer.Chain found) {
+        found.steps().forEach(step -> changed.add(step.inode()));
+      }
+    }
+    return changed;
   }
 
   /** Makes an empty file in the root, in a session of its own. */

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.distfs.client.fake.FakeCluster;
 import io.distfs.client.fake.HurriedClock;
-import io.distfs.client.lease.LeasingCluster;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.AttributeChange;
@@ -46,16 +45,14 @@ class AcknowledgedDataTest {
   private static final Duration DEADLINE = Duration.ofSeconds(2);
   private static final Duration LONG = Duration.ofSeconds(30);
 
-  private final LeasingCluster cluster = new LeasingCluster(1);
+  private final FakeCluster cluster = new FakeCluster(1);
   private final HurriedClock clock = new HurriedClock();
   private final TestClient client = new TestClient(cluster, clock, 32 << 20, DEADLINE);
   private final Vfs vfs = client.vfs;
 
   @BeforeEach
   void lease() {
-    cluster.letsWrite = true;
     cluster.spareBytes(1L << 40);
-    client.takeLeases(_ -> {});
     put("old");
     commit();
   }
@@ -132,7 +129,7 @@ class AcknowledgedDataTest {
 
   @Test
   void bytesBufferedWithoutAWriteLeaseOutlastAnOutage() {
-    cluster.letsWrite = false;
+    cluster.leases.letsWrite = false;
     cluster.plant("planted");
     Vfs.OpenFile file = vfs.open(client.lookup("planted").inode(), 2, WHO);
     holdBlocks(true);
@@ -196,7 +193,7 @@ class AcknowledgedDataTest {
   }
 
   private List<String> committedNames() {
-    try (TestClient other = new TestClient(cluster)) {
+    try (TestClient other = TestClient.library(cluster)) {
       return other.names(InodeId.ROOT);
     }
   }
@@ -237,7 +234,7 @@ class AcknowledgedDataTest {
   void aRenameAndNewAttributesReturnAtOnceAndFollowTheContent(boolean contentIsWrittenBehind) {
     InodeId copy = putHeld();
     publish(copy);
-    cluster.hasRoom = contentIsWrittenBehind;
+    cluster.leases.hasRoom = contentIsWrittenBehind;
     passSeveralDeadlines();
     assertThat(cluster.applied())
         .noneMatch(one -> one instanceof Mutation.Rename || one instanceof Mutation.SetAttributes);
@@ -337,7 +334,7 @@ class AcknowledgedDataTest {
     put("third");
     client.create("done");
 
-    cluster.hasRoom = false;
+    cluster.leases.hasRoom = false;
     cluster.spareBytes(100 << 20);
     passSeveralDeadlines();
     commit();

@@ -2,7 +2,6 @@ package io.distfs.client.vfs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distfs.client.clock.ClientClock;
 import io.distfs.client.fake.FakeCluster;
 import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.fs.Credentials;
@@ -14,7 +13,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What O_APPEND promises, with one client and with several. */
 class AppendTest {
@@ -24,8 +23,17 @@ class AppendTest {
   private final FakeCluster cluster = new FakeCluster(3);
 
   @ParameterizedTest
-  @ValueSource(longs = {21, 22, 23, 24})
-  void recordsOfTwoClientsNeitherOverlapNorTearNorGetLost(long seed) {
+  @CsvSource({
+    "21,true",
+    "22,true",
+    "23,true",
+    "24,true",
+    "21,false",
+    "22,false",
+    "23,false",
+    "24,false"
+  })
+  void recordsOfTwoClientsNeitherOverlapNorTearNorGetLost(long seed, boolean takesLeases) {
     Random network = new Random(seed);
     if (seed % 2 == 0) {
       cluster.faults =
@@ -38,8 +46,8 @@ class AppendTest {
           };
     }
     Random random = new Random(seed);
-    try (TestClient one = new TestClient(cluster, ClientClock.system(), 16 << 20);
-        TestClient two = new TestClient(cluster, ClientClock.system(), 16 << 20)) {
+    try (TestClient one = TestClient.of(cluster, 16 << 20, takesLeases);
+        TestClient two = TestClient.of(cluster, 16 << 20, takesLeases)) {
       one.vfs.release(one.create("log"));
       List<TestClient> clients = List.of(one, two);
       List<Vfs.OpenFile> files = List.of(one.append("log"), two.append("log"));
@@ -64,8 +72,8 @@ class AppendTest {
 
   @Test
   void appendedBytesMoveToWhereTheyLandedAndSoDoThoseBehindThem() {
-    try (TestClient one = new TestClient(cluster);
-        TestClient two = new TestClient(cluster)) {
+    try (TestClient one = TestClient.library(cluster);
+        TestClient two = TestClient.library(cluster)) {
       Vfs.OpenFile made = one.create("log");
       Vfs.OpenFile mine = one.append("log");
       Vfs.OpenFile other = two.append("log");
@@ -85,7 +93,7 @@ class AppendTest {
 
   @Test
   void writesWithAnOffsetAndAppendsReachTheServersInTheirOrder() {
-    try (TestClient client = new TestClient(cluster)) {
+    try (TestClient client = TestClient.library(cluster)) {
       Vfs.OpenFile file = client.create("f");
       Vfs.OpenFile appender = client.append("f");
       client.write(appender, 0, new byte[] {1, 1, 1, 1});
@@ -108,7 +116,7 @@ class AppendTest {
 
   @Test
   void manySmallAppendsAreOneCommand() {
-    try (TestClient client = new TestClient(cluster)) {
+    try (TestClient client = TestClient.library(cluster)) {
       Vfs.OpenFile file = client.create("f");
       Vfs.OpenFile appender = client.append("f");
       for (int i = 0; i < 1000; i++) {

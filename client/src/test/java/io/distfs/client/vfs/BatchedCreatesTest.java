@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.client.fake.FakeCluster;
 import io.distfs.client.fake.HurriedClock;
-import io.distfs.client.lease.LeasingCluster;
 import io.distfs.rules.inode.CacheView;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.AccessListNames;
@@ -48,9 +47,9 @@ final class BatchedCreatesTest {
   private static final ByteString MINIMAL_ACL =
       acl("01000700ffffffff", "04000000ffffffff", "20000000ffffffff");
 
-  private final LeasingCluster cluster = new LeasingCluster(1);
+  private final FakeCluster cluster = new FakeCluster(1);
   private final TestClient client = new TestClient(cluster, new HurriedClock(), 32 << 20);
-  private final TestClient other = new TestClient(cluster, new HurriedClock(), 4 << 20);
+  private final TestClient other = TestClient.library(cluster, new HurriedClock(), 4 << 20);
   private final Vfs vfs = client.vfs;
 
   enum Directory {
@@ -68,9 +67,7 @@ final class BatchedCreatesTest {
 
   @BeforeEach
   void lease() {
-    cluster.letsWrite = true;
     cluster.spareBytes(1L << 40);
-    client.takeLeases(_ -> {});
   }
 
   @AfterEach

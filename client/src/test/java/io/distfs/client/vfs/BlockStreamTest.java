@@ -11,13 +11,16 @@ import java.util.Arrays;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A stream of blocks: which go into one command, and where the file ends if one is lost. */
+/**
+ * A stream of blocks: which go into one command, and where the file ends if one is lost. Without
+ * leases, since only then is unsent data given up at the deadline.
+ */
 class BlockStreamTest {
   private static final int BLOCK = 4 << 20;
 
   private final FakeCluster cluster = new FakeCluster(3);
   private final Trouble trouble = new Trouble(cluster);
-  private final TestClient client = new TestClient(cluster, trouble.clock, 4 << 20);
+  private final TestClient client = TestClient.library(cluster, trouble.clock, 4 << 20);
 
   @AfterEach
   void close() {
@@ -115,7 +118,7 @@ class BlockStreamTest {
   @Test
   void aWriteThatWaitedWhileBytesBeforeItWereLostDoesNotGoOnBehindThem() {
     byte[] bytes = TestClient.random(1, 16 * BLOCK);
-    try (TestClient small = new TestClient(cluster, trouble.clock, 4 * BLOCK)) {
+    try (TestClient small = TestClient.library(cluster, trouble.clock, 4 * BLOCK)) {
       Vfs.OpenFile file = small.create("f");
       cluster.refuse(
           write -> write.segments().stream().anyMatch(part -> part.offset() == 2 * BLOCK));
@@ -142,7 +145,7 @@ class BlockStreamTest {
   }
 
   private TestClient roomyClient() {
-    return new TestClient(cluster, trouble.clock, 32 << 20);
+    return TestClient.library(cluster, trouble.clock, 32 << 20);
   }
 
   private int mostBlocksOfACommand() {

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.distfs.client.fake.FakeCluster;
 import io.distfs.client.fake.HurriedClock;
-import io.distfs.client.lease.LeasingCluster;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.fs.Credentials;
@@ -44,13 +43,13 @@ class ClaimsTest {
   private final Queue<Mutation> waitedFor = new ConcurrentLinkedQueue<>();
 
   private final AtomicBoolean hasReported = new AtomicBoolean();
-  private final LeasingCluster cluster = watchedCluster();
+  private final FakeCluster cluster = watchedCluster();
   private final HurriedClock clock = new HurriedClock();
   private final TestClient client = new TestClient(cluster, clock, 8 << 20);
   private final Vfs vfs = client.vfs;
 
-  private LeasingCluster watchedCluster() {
-    LeasingCluster watched = new LeasingCluster(1);
+  private FakeCluster watchedCluster() {
+    FakeCluster watched = new FakeCluster(1);
     watched.faults =
         message -> {
           if (message instanceof Command command) {
@@ -68,9 +67,7 @@ class ClaimsTest {
 
   @BeforeEach
   void lease() {
-    cluster.letsWrite = true;
     cluster.spareBytes(1L << 40);
-    client.takeLeases(_ -> {});
     await().untilTrue(hasReported); // a session's first report would take what is dirty along
   }
 
@@ -82,7 +79,7 @@ class ClaimsTest {
 
   /** A folder of folders of files, which another client has made. */
   private InodeId oldTree(int files) {
-    try (TestClient other = new TestClient(cluster)) {
+    try (TestClient other = TestClient.library(cluster)) {
       plant(other, InodeId.ROOT, files);
     }
     return client.lookup("top").inode();
@@ -127,7 +124,7 @@ class ClaimsTest {
     }
     assertThat(waitedFor).hasSizeLessThan(FOLDERS / 2);
     vfs.syncDirectory(top);
-    try (TestClient other = new TestClient(cluster)) {
+    try (TestClient other = TestClient.library(cluster)) {
       List<String> last = other.names(lookup(top, "d" + (FOLDERS - 1)));
       assertThat(last).hasSize(FILES).allMatch(name -> name.endsWith(".old"));
     }
@@ -135,7 +132,7 @@ class ClaimsTest {
 
   /** Files with content in the root, every fiftieth in a block, which another client has made. */
   private List<InodeId> oldFiles() {
-    try (TestClient other = new TestClient(cluster)) {
+    try (TestClient other = TestClient.library(cluster)) {
       for (int i = 0; i < 300; i++) {
         Vfs.OpenFile file = other.create("f" + i);
         other.write(file, 0, TestClient.random(i, i % 50 == 49 ? 100_000 : 100));
@@ -249,7 +246,7 @@ class ClaimsTest {
   void runWithinAContendedDirectoryDoesNotClaimIt() {
     oldFiles().forEach(inode -> vfs.setAttributes(inode, AttributeChange.ofMode(0700), WHO));
     vfs.syncAll();
-    cluster.letsWrite = false;
+    cluster.leases.letsWrite = false;
     waitedFor.clear();
 
     for (String name : client.names(InodeId.ROOT).subList(0, FILES)) {
@@ -262,11 +259,12 @@ class ClaimsTest {
   @Test
   void claimsThatBringNoLeaseAreNotRepeated() {
     List<InodeId> files = oldFiles();
-    cluster.letsWrite = false;
+    cluster.leases.letsWrite = false;
 
     files.forEach(inode -> vfs.setAttributes(inode, AttributeChange.ofMode(0700), WHO));
 
-    assertThat(waitedFor).filteredOn(Mutation.Claim.class::isInstance).hasSize(1);
+    // The first claim, and its one retry after the recall of the readers.
+    assertThat(waitedFor).filteredOn(Mutation.Claim.class::isInstance).hasSize(2);
   }
 
   @Test
@@ -281,7 +279,7 @@ class ClaimsTest {
 
   @Test
   void soDoesAFolderThatHeldNothingButTheTree() {
-    try (TestClient other = new TestClient(cluster)) {
+    try (TestClient other = TestClient.library(cluster)) {
       InodeId outer = make(other, InodeId.ROOT, "outer", FileType.DIRECTORY);
       plant(other, outer, FILES);
     }

@@ -4,7 +4,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.distfs.client.fake.FakeCluster;
 import io.distfs.client.fake.HurriedClock;
-import io.distfs.client.lease.LeasingCluster;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileName;
@@ -22,10 +21,10 @@ import java.util.stream.IntStream;
 final class ColdMount implements AutoCloseable {
   static final Credentials WHO = Credentials.ROOT;
 
-  final LeasingCluster cluster = new LeasingCluster(1);
+  final FakeCluster cluster = new FakeCluster(1);
   final HurriedClock clock = new HurriedClock();
-  final TestClient other = new TestClient(cluster);
-  final TestClient client = new TestClient(cluster, clock, 8 << 20);
+  final TestClient other = TestClient.library(cluster);
+  final TestClient client = TestClient.library(cluster, clock, 8 << 20);
   final Vfs vfs = client.vfs;
   final Queue<Object> requests = new ConcurrentLinkedQueue<>();
 
@@ -48,7 +47,6 @@ final class ColdMount implements AutoCloseable {
 
   /** Gives both clients leases, and starts to record requests. */
   void begin() {
-    cluster.letsWrite = true;
     cluster.spareBytes(1L << 40);
     for (TestClient each : List.of(client, other)) {
       each.takeLeases(_ -> {});

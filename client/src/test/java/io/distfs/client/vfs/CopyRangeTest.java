@@ -11,12 +11,18 @@ import org.junit.jupiter.api.Test;
 /** Copies by the servers, and the flush of everything. */
 class CopyRangeTest {
   private final FakeCluster cluster = new FakeCluster(3);
-  private final TestClient client = new TestClient(cluster);
+  private TestClient client = new TestClient(cluster);
 
   @AfterEach
   void close() {
     cluster.faults = _ -> FakeCluster.Fault.NONE;
     client.close();
+  }
+
+  /** Replaces the client, for a test of the library. */
+  private void withoutLeases() {
+    client.close();
+    client = TestClient.library(cluster);
   }
 
   @Test
@@ -52,6 +58,7 @@ class CopyRangeTest {
 
   @Test
   void aCopyOfWhatIsLostFails() {
+    withoutLeases();
     Vfs.OpenFile source = client.create("s");
     Vfs.OpenFile target = client.create("t");
     client.write(source, 0, TestClient.random(1, 1000));
@@ -77,6 +84,7 @@ class CopyRangeTest {
 
   @Test
   void aSyncOfAllFilesCommitsThemAndTellsOfAFailureWithoutTakingItFromFsync() {
+    withoutLeases();
     Vfs.OpenFile one = client.create("1");
     Vfs.OpenFile two = client.create("2");
     client.write(one, 0, TestClient.random(1, 100));

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distfs.client.fake.FakeCluster;
-import io.distfs.client.lease.LeasingCluster;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
@@ -34,7 +33,7 @@ class DirtyListingTest {
   private static final int NAMES = 12;
   private static final int STEPS = 200;
 
-  private final LeasingCluster cluster = new LeasingCluster(1);
+  private final FakeCluster cluster = new FakeCluster(1);
   private final TestClient client = new TestClient(cluster);
   private final Vfs vfs = client.vfs;
 
@@ -43,9 +42,7 @@ class DirtyListingTest {
   /** The top folder is leased and all known, and so is that there is room. */
   @BeforeEach
   void lease() {
-    cluster.letsWrite = true;
     cluster.spareBytes(1L << 40);
-    client.takeLeases(_ -> {});
     make(InodeId.ROOT, "old");
     assertThat(client.names(InodeId.ROOT)).containsExactly("old");
   }
@@ -234,7 +231,7 @@ class DirtyListingTest {
 
   private List<Listed> committed(InodeId folder) {
     vfs.syncDirectory(InodeId.ROOT);
-    try (TestClient other = new TestClient(cluster)) {
+    try (TestClient other = TestClient.library(cluster)) {
       return list(other.vfs, folder, 0);
     }
   }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.fake.FakeCluster;
-import io.distfs.client.lease.LeasingCluster;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.ByteString;
@@ -30,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class EncodedFilesTest {
   private static final Credentials WHO = Credentials.ROOT;
 
-  private final LeasingCluster cluster = new LeasingCluster(1);
+  private final FakeCluster cluster = new FakeCluster(1);
   private final TestClient client = new TestClient(cluster, ClientClock.system(), 32 << 20);
   private final Vfs vfs = client.vfs;
   private final Random random = new Random(1);
@@ -38,12 +37,6 @@ class EncodedFilesTest {
   @AfterEach
   void close() {
     client.close();
-  }
-
-  private void writeBehind() {
-    cluster.letsWrite = true;
-    cluster.spareBytes(1L << 40);
-    client.takeLeases(_ -> {});
   }
 
   private void set(String settings) {
@@ -70,7 +63,7 @@ class EncodedFilesTest {
   @ValueSource(strings = {"compression=zstd", "dedup=on", "compression=lz4 dedup=on"})
   void fileAgreesWithAnArray(String settings) {
     set(settings);
-    writeBehind();
+    cluster.spareBytes(1L << 40);
     byte[] model = text(5 << 20);
     Vfs.OpenFile file = client.create("f");
     client.write(file, 0, model);
@@ -94,7 +87,7 @@ class EncodedFilesTest {
   @Test
   void uncommittedDirectoriesUnnamedFilesAndSmallAppendsInheritCompression() {
     set("compression=zstd");
-    writeBehind();
+    cluster.spareBytes(1L << 40);
     InodeId directory = InodeId.ROOT;
     for (int depth = 0; depth < 3; depth++) {
       directory = vfs.makeNode(directory, FileName.of("d"), NewMode.of(0040755), 0, WHO).inode();

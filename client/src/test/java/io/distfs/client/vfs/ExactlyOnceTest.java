@@ -23,18 +23,19 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Mutations over a network that loses, delays and repeats: each happens once, in order. */
 class ExactlyOnceTest {
   private final FakeCluster cluster = new FakeCluster(3);
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4})
-  void everyCreateHappensOnceWhateverTheNetworkDoes(long seed) throws Exception {
+  @CsvSource({"1,true", "2,true", "3,true", "4,true", "1,false", "2,false", "3,false", "4,false"})
+  void everyCreateHappensOnceWhateverTheNetworkDoes(long seed, boolean takesLeases)
+      throws Exception {
     Random random = new Random(seed);
     AtomicInteger sent = new AtomicInteger();
-    try (TestClient client = new TestClient(cluster);
+    try (TestClient client = TestClient.of(cluster, 8 << 20, takesLeases);
         ExecutorService threads = Executors.newFixedThreadPool(4)) {
       cluster.faults =
           message -> {
@@ -71,7 +72,7 @@ class ExactlyOnceTest {
 
   @Test
   void anExclusiveCreateWhoseAnswerWasLostDoesNotFail() {
-    try (TestClient client = new TestClient(cluster)) {
+    try (TestClient client = TestClient.library(cluster)) {
       client.vfs.release(client.create("warm"));
       AtomicInteger lost = new AtomicInteger();
       cluster.faults =
@@ -144,7 +145,7 @@ class ExactlyOnceTest {
 
   @Test
   void aLostSessionIsAnErrorForWhatWasDirtyAndANewOneServesLaterWork() {
-    try (TestClient client = new TestClient(cluster)) {
+    try (TestClient client = TestClient.library(cluster)) {
       Vfs.OpenFile file = client.create("dirty");
       client.write(file, 0, TestClient.random(1, 1000));
       cluster.forgetSessions();
@@ -163,7 +164,7 @@ class ExactlyOnceTest {
   /** As after a suspend: whoever speaks first learns that the session is gone. */
   @Test
   void whatTheLostSessionNeverCarriedOutHappensInTheNext() {
-    try (TestClient client = new TestClient(cluster)) {
+    try (TestClient client = TestClient.library(cluster)) {
       // Behind the calls that a session begins with: the outcome of one beside them is unknown.
       client.vfs.release(client.create("warm"));
       cluster.forgetSessions();
@@ -176,7 +177,7 @@ class ExactlyOnceTest {
 
   @Test
   void whatTheLostSessionMayHaveCarriedOutIsNotRepeated() {
-    try (TestClient client = new TestClient(cluster)) {
+    try (TestClient client = TestClient.library(cluster)) {
       client.vfs.release(client.create("warm"));
       AtomicInteger sent = new AtomicInteger();
       cluster.faults =

@@ -8,6 +8,6 @@ public final class FakeTools {
 
   /** The caller closes it. */
   public static ToolClient connect(FakeCluster cluster) {
-    return ToolClient.of(new TestClient(cluster).vfs);
+    return ToolClient.of(TestClient.library(cluster).vfs);
   }
 }

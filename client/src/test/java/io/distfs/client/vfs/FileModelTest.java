@@ -2,7 +2,6 @@ package io.distfs.client.vfs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distfs.client.clock.ClientClock;
 import io.distfs.client.fake.FakeCluster;
 import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.fs.Credentials;
@@ -13,7 +12,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Random operations on a file agree with the same on an array, over an unreliable network too. */
 class FileModelTest {
@@ -26,8 +25,21 @@ class FileModelTest {
   private static final List<Integer> FALLOCATE_MODES = List.of(0, 1, 16, 17, 3);
 
   @ParameterizedTest
-  @ValueSource(longs = {11, 12, 13, 14, 15, 16})
-  void aFileAgreesWithAnArray(long seed) {
+  @CsvSource({
+    "11,true",
+    "12,true",
+    "13,true",
+    "14,true",
+    "15,true",
+    "16,true",
+    "11,false",
+    "12,false",
+    "13,false",
+    "14,false",
+    "15,false",
+    "16,false"
+  })
+  void aFileAgreesWithAnArray(long seed, boolean takesLeases) {
     FakeCluster cluster = new FakeCluster(3);
     Random network = new Random(seed);
     if (seed % 2 == 0) {
@@ -40,7 +52,7 @@ class FileModelTest {
             }
           };
     }
-    try (TestClient client = new TestClient(cluster, ClientClock.system(), 4 << 20)) {
+    try (TestClient client = TestClient.of(cluster, 4 << 20, takesLeases)) {
       run(client, seed);
       cluster.faults = _ -> FakeCluster.Fault.NONE;
     }

@@ -2,7 +2,7 @@ package io.distfs.client.vfs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distfs.client.lease.LeasingCluster;
+import io.distfs.client.fake.FakeCluster;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.ByteString;
@@ -41,10 +41,10 @@ class LargeWalkTest {
 
   @Test
   void memoryStaysBounded() {
-    LeasingCluster cluster = new LeasingCluster(1);
+    FakeCluster cluster = new FakeCluster(1);
     long before = liveBytes();
-    try (TestClient client = new TestClient(cluster)) {
-      cluster.leasedAnswers = this::answer;
+    try (TestClient client = TestClient.library(cluster)) {
+      cluster.leases.leasedAnswers = this::answer;
       client.takeLeases(_ -> {});
       walk(client, InodeId.ROOT);
     }

@@ -3,8 +3,8 @@ package io.distfs.client.vfs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.distfs.client.fake.FakeCluster;
 import io.distfs.client.fake.HurriedClock;
-import io.distfs.client.lease.LeasingCluster;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.fs.Credentials;
@@ -22,10 +22,10 @@ class LeasesTest {
   private static final long SECOND_NANOS = 1_000_000_000L;
   private static final int HURRY = 20;
 
-  private final LeasingCluster cluster = new LeasingCluster(1);
+  private final FakeCluster cluster = new FakeCluster(1);
   private final HurriedClock clock = new HurriedClock();
-  private final TestClient one = new TestClient(cluster, clock, 4 << 20);
-  private final TestClient other = new TestClient(cluster, clock, 4 << 20);
+  private final TestClient one = TestClient.library(cluster, clock, 4 << 20);
+  private final TestClient other = TestClient.library(cluster, clock, 4 << 20);
 
   /** Inodes that the other client's front end was told to forget. */
   private final Queue<InodeId> forgotten = new ConcurrentLinkedQueue<>();
@@ -38,6 +38,7 @@ class LeasesTest {
   }
 
   private void takeLeases() {
+    cluster.leases.letsWrite = false;
     one.takeLeases(_ -> {});
     other.takeLeases(forgotten::add);
   }
@@ -88,7 +89,7 @@ class LeasesTest {
   @Test
   void alternatingClientsStayCoherent() {
     takeLeases();
-    cluster.passesOn = true;
+    cluster.leases.passesOn = true;
     for (int turn = 0; turn < 60; turn++) {
       TestClient next = turn % 2 == 0 ? one : other;
       String name = "f" + turn;
@@ -136,7 +137,7 @@ class LeasesTest {
   void whereNoLeasesAreGivenEachCallIsAQuestion() {
     takeLeases();
     one.vfs.release(one.create("f"));
-    cluster.gives = false;
+    cluster.leases.gives = false;
     assertThat(other.lookup("f").size()).isZero();
     int asked = cluster.queries.get();
     assertThat(other.lookup("f").size()).isZero();
@@ -149,10 +150,10 @@ class LeasesTest {
   void whatAChangeWithoutALeaseHasToldIsNotBelievedOnceThereIsOne() {
     takeLeases();
     one.vfs.release(one.create("f"));
-    cluster.gives = false;
+    cluster.leases.gives = false;
     other.vfs.unlink(InodeId.ROOT, FileName.of("f"), Credentials.ROOT);
     one.vfs.release(one.create("f"));
-    cluster.gives = true;
+    cluster.leases.gives = true;
     TestClient.assertErrno(Errno.ENOENT, () -> other.lookup("g"));
     assertThat(other.lookup("f").size()).isZero();
   }
@@ -163,7 +164,7 @@ class LeasesTest {
     one.vfs.release(one.create("f"));
     assertThat(other.lookup("f").size()).isZero();
     assertThat(other.vfs.mayKeepContent(InodeId.ROOT, clock.nanos())).isTrue();
-    cluster.lapses = 1;
+    cluster.leases.lapses = 1;
     await().until(() -> !other.vfs.mayKeepContent(InodeId.ROOT, clock.nanos()));
     int asked = cluster.queries.get();
     assertThat(other.lookup("f").size()).isZero();
@@ -177,7 +178,7 @@ class LeasesTest {
     one.vfs.release(one.create("f"));
     Vfs.OpenFile file = other.open("f");
     assertThat(forgotten).doesNotContain(file.inode());
-    cluster.lapses = 1;
+    cluster.leases.lapses = 1;
     await().until(() -> forgotten.contains(file.inode()));
     other.vfs.release(file);
   }
@@ -192,11 +193,11 @@ class LeasesTest {
             () -> {
               InodeId planted = cluster.plant("p" + names.incrementAndGet());
               var _ = one.vfs.getAttributes(planted);
-              return cluster.sureOf.equals(first);
+              return cluster.leases.sureOf.equals(first);
             });
-    cluster.lapses = 1;
+    cluster.leases.lapses = 1;
     one.vfs.release(one.create("f"));
     var _ = one.vfs.getAttributes(cluster.plant("last"));
-    assertThat(cluster.sureOf).isNotEqualTo(first);
+    assertThat(cluster.leases.sureOf).isNotEqualTo(first);
   }
 }

@@ -36,8 +36,8 @@ import org.junit.jupiter.api.Test;
 /** Locks of two clients on one file. */
 class LockTest {
   private final FakeCluster cluster = new FakeCluster(3);
-  private final TestClient one = new TestClient(cluster);
-  private final TestClient two = new TestClient(cluster);
+  private TestClient one = new TestClient(cluster);
+  private TestClient two = new TestClient(cluster);
   private Vfs.OpenFile mine;
   private Vfs.OpenFile theirs;
 
@@ -51,6 +51,15 @@ class LockTest {
   void close() {
     one.close();
     two.close();
+  }
+
+  /** Replaces both clients, for a test of the library. */
+  private void withoutLeases() {
+    close();
+    one = TestClient.library(cluster);
+    two = TestClient.library(cluster);
+    mine = one.create("file");
+    theirs = two.open("file");
   }
 
   private static FileLock record(Mode mode, long owner) {
@@ -93,6 +102,7 @@ class LockTest {
 
   @Test
   void whatWasWrittenUnderALockIsSeenByTheNextHolder() {
+    withoutLeases();
     one.vfs.lock(mine, record(Mode.EXCLUSIVE, 1), false);
     one.write(mine, 0, bytes("first"));
     one.vfs.lock(mine, record(Mode.UNLOCK, 1), false);
@@ -269,6 +279,7 @@ class LockTest {
 
   @Test
   void closeGivesUpLocksThoughItsFlushFails() {
+    withoutLeases();
     one.vfs.lock(mine, record(Mode.EXCLUSIVE, 1), false);
     one.write(mine, 0, bytes("too much"));
     cluster.refuse(_ -> true);
@@ -333,6 +344,7 @@ class LockTest {
 
   @Test
   void namesAreAskedForAnewUnderALock() {
+    withoutLeases();
     fails(Errno.ENOENT, () -> two.lookup("journal"));
     InodeId journal = cluster.plant("journal");
     two.vfs.lock(theirs, record(Mode.SHARED, 1), false);
@@ -351,6 +363,7 @@ class LockTest {
   /** What was written before it is committed first, which may outlast the lock. */
   @Test
   void fileIsNotCutWhenItsLockIsLostBeforeItsTurn() {
+    withoutLeases();
     two.write(theirs, 0, bytes("of the next holder"));
     two.vfs.sync(theirs, false);
     one.vfs.lock(mine, record(Mode.EXCLUSIVE, 1), false);
@@ -371,6 +384,7 @@ class LockTest {
 
   @Test
   void filesThatWereLockedAnswerEioOnceTheSessionIsLost() {
+    withoutLeases();
     Vfs.OpenFile other = one.create("other");
     one.vfs.lock(mine, record(Mode.EXCLUSIVE, 1), false);
     one.write(mine, 0, bytes("under the lock"));
@@ -393,6 +407,7 @@ class LockTest {
 
   @Test
   void releasedAndDeniedLocksAreNotLostWithTheSession() {
+    withoutLeases();
     one.vfs.lock(mine, new FileLock(Kind.RECORD, Mode.SHARED, 10, 19, 1, 42), false);
     one.vfs.lock(mine, record(Mode.UNLOCK, 1), false);
     two.vfs.lock(theirs, flock(Mode.EXCLUSIVE, 2), false);
@@ -407,6 +422,7 @@ class LockTest {
 
   @Test
   void partlyReleasedLockIsLostWithTheSession() {
+    withoutLeases();
     one.vfs.lock(mine, record(Mode.EXCLUSIVE, 1), false);
     one.vfs.lock(mine, new FileLock(Kind.RECORD, Mode.UNLOCK, 1, Long.MAX_VALUE, 1, 42), false);
     cluster.forgetSessions();

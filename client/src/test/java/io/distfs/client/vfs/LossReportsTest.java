@@ -10,7 +10,6 @@ import io.distfs.client.fake.FakeCluster;
 import io.distfs.client.fake.HurriedClock;
 import io.distfs.client.journal.InheritedState;
 import io.distfs.client.journal.StateRecord;
-import io.distfs.client.lease.LeasingCluster;
 import io.distfs.client.meta.MetadataClient;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -87,7 +86,7 @@ class LossReportsTest {
     UNMOUNT
   }
 
-  private final LeasingCluster cluster = new LeasingCluster(1);
+  private final FakeCluster cluster = new FakeCluster(1);
   private final HurriedClock clock = new HurriedClock();
   private MemoryJournal journal = new MemoryJournal(new ConcurrentHashMap<>());
   private int incarnation;
@@ -113,7 +112,6 @@ class LossReportsTest {
 
   @BeforeEach
   void mount() {
-    cluster.letsWrite = true;
     cluster.spareBytes(PLENTY_BYTES);
     ClientAssembly.Assembled parts = assemble();
     daemon = new ResumableClient(parts, RPC);

@@ -15,7 +15,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Files in more pieces than the servers cut with one command. */
+/**
+ * Files in more pieces than the servers cut with one command. Without leases, since write-behind
+ * relies on a real server's limit.
+ */
 class ManyPiecesTest {
   private static final int PIECES = 100;
   private static final int LENGTH = 70_000;
@@ -26,7 +29,7 @@ class ManyPiecesTest {
 
   @BeforeEach
   void writeInPieces() {
-    client = new TestClient(cluster);
+    client = TestClient.library(cluster);
     Vfs.OpenFile file = client.create("f");
     bytes = TestClient.random(1, PIECES * LENGTH);
     client.write(file, 0, bytes);

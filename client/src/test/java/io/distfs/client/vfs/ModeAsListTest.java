@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.client.fake.FakeCluster;
 import io.distfs.client.fake.HurriedClock;
-import io.distfs.client.lease.LeasingCluster;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.fs.Attributes;
@@ -28,7 +27,7 @@ class ModeAsListTest {
   private static final ByteString PLAIN = list(OWNER_RW + GROUP_R + OTHER_X);
   private static final Credentials WHO = Credentials.ROOT;
 
-  private final LeasingCluster cluster = new LeasingCluster(1);
+  private final FakeCluster cluster = new FakeCluster(1);
   private final TestClient client = new TestClient(cluster, new HurriedClock(), 4 << 20);
   private final Vfs vfs = client.vfs;
 
@@ -37,10 +36,7 @@ class ModeAsListTest {
   }
 
   @BeforeEach
-  void lease() {
-    cluster.letsWrite = true;
-    client.takeLeases(_ -> {});
-  }
+  void lease() {}
 
   @AfterEach
   void close() {

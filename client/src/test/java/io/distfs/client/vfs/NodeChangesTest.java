@@ -42,9 +42,16 @@ class NodeChangesTest {
     client.close();
   }
 
+  /** Replaces the client, for a test of the library. */
+  private void withoutLeases() {
+    client.close();
+    client = TestClient.library(cluster);
+  }
+
   /** As Python's NamedTemporaryFile is used: renamed within its block, closed after it. */
   @Test
   void whatTakesTheNameOfAnotherFileIsDurableBefore() {
+    withoutLeases();
     client.vfs.release(client.create("config"));
     Vfs.OpenFile next = client.create("next");
     client.write(next, 0, new byte[] {1, 2, 3});

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.distfs.client.fake.FakeCluster;
-import io.distfs.client.lease.LeasingCluster;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.AttributeChange;
@@ -36,9 +35,9 @@ class PrefetchTest {
   private static final int SMALL = 500;
   private static final int LARGE = InlineSegment.BYTES_MAX + 1;
 
-  private final LeasingCluster cluster = new LeasingCluster(1);
-  private final TestClient other = new TestClient(cluster);
-  private final TestClient mount = new TestClient(cluster);
+  private final FakeCluster cluster = new FakeCluster(1);
+  private final TestClient other = TestClient.library(cluster);
+  private final TestClient mount = TestClient.library(cluster);
   private final Queue<Query> queries = new ConcurrentLinkedQueue<>();
   private volatile @Nullable Errno prefetchFailure;
 
@@ -93,7 +92,7 @@ class PrefetchTest {
   void repeatedLookupsOfTheSameNamesLeaseNoSibling() {
     plant(ROOT, 20, 0);
     begin();
-    cluster.gives = false;
+    cluster.leases.gives = false;
     for (int i = 0; i < 10; i++) {
       Attributes _ = lookup(ROOT, "f" + i % 2);
     }
@@ -206,7 +205,6 @@ class PrefetchTest {
   }
 
   private void begin() {
-    cluster.letsWrite = true;
     takeLeases(mount);
     cluster.faults =
         message -> {

@@ -41,6 +41,7 @@ class RandomOrderTest {
       assertThat(commands(() -> names.forEach(name -> chmod(directory, name))))
           .isLessThanOrEqualTo(CHANGES / 10);
     }
+    mount.clock.run(1); // the other client recalls the leases
     assertThat(names)
         .allMatch(name -> (mount.other.vfs.lookup(large, FileName.of(name)).mode() & 0777) == 0600);
   }
@@ -48,6 +49,7 @@ class RandomOrderTest {
   @Test
   void unlinksShareTheirCommands() {
     assertThat(commands(() -> names.forEach(this::unlink))).isLessThanOrEqualTo(CHANGES / 10);
+    mount.clock.run(1); // the other client recalls the leases
     assertThat(mount.other.names(large))
         .hasSize(FILES - CHANGES)
         .doesNotContainAnyElementsOf(names);

@@ -9,7 +9,6 @@ import io.distfs.client.fake.FakeCluster;
 import io.distfs.client.fake.HurriedClock;
 import io.distfs.client.journal.InheritedState;
 import io.distfs.client.journal.StateRecord;
-import io.distfs.client.lease.LeasingCluster;
 import io.distfs.client.meta.MetadataClient;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.Credentials;
@@ -40,7 +39,7 @@ class RedeliveryTest {
   private static final Duration LONG = Duration.ofMinutes(1);
 
   @TempDir private Path rescue;
-  private final LeasingCluster cluster = new LeasingCluster(1);
+  private final FakeCluster cluster = new FakeCluster(1);
   private final HurriedClock clock = new HurriedClock();
   private TestClient client;
   private final NettyRpcClient rpc = new NettyRpcClient(Identity.client(), ServerTrust.own());
@@ -58,7 +57,6 @@ class RedeliveryTest {
 
   @BeforeEach
   void lease() {
-    cluster.letsWrite = true;
     cluster.spareBytes(1L << 40);
     ClientAssembly.Assembled parts = assemble();
     daemon = new ResumableClient(parts, rpc);
@@ -155,7 +153,6 @@ class RedeliveryTest {
     closeAndFill(1, "f", "g");
     byte[] newer = {1, 2, 3};
     try (TestClient other = new TestClient(cluster)) {
-      other.takeLeases(_ -> {});
       Vfs.OpenFile file = other.append("f");
       other.write(file, 0, newer);
       other.vfs.release(file);

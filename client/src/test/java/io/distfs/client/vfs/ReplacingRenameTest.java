@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What takes another file's place has to be whole: the other may be the last good copy. */
+/**
+ * What takes another file's place has to be whole: the other may be the last good copy. Without
+ * leases, since only then is unsent data given up at the deadline.
+ */
 class ReplacingRenameTest {
   private static final int HURRY = 10;
 
@@ -41,7 +44,7 @@ class ReplacingRenameTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aFileThatHasLostBytesTakesNobodysPlace(boolean staysOpen) {
-    try (TestClient client = new TestClient(cluster, clock, 4 << 20)) {
+    try (TestClient client = TestClient.library(cluster, clock, 4 << 20)) {
       client.vfs.release(client.create("old"));
       InodeId good = client.lookup("old").inode();
       Vfs.OpenFile file = client.create("new");
@@ -67,7 +70,7 @@ class ReplacingRenameTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void whatIsEmptiedAndWrittenAnewMayReplace(boolean byOpening) {
-    try (TestClient client = new TestClient(cluster, clock, 4 << 20)) {
+    try (TestClient client = TestClient.library(cluster, clock, 4 << 20)) {
       client.vfs.release(client.create("old"));
       Vfs.OpenFile file = client.create("new");
       client.write(file, 0, TestClient.random(1, 1000));
@@ -87,7 +90,7 @@ class ReplacingRenameTest {
 
   @Test
   void aDamagedFileMayBeMovedAwayAndCopied() {
-    try (TestClient client = new TestClient(cluster, clock, 4 << 20)) {
+    try (TestClient client = TestClient.library(cluster, clock, 4 << 20)) {
       Vfs.OpenFile file = client.create("new");
       client.write(file, 0, TestClient.random(1, 1000));
       loseWhatIsWritten(client, file);

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distfs.client.fake.FakeCluster;
 import io.distfs.client.fake.HurriedClock;
-import io.distfs.client.lease.LeasingCluster;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.AttributeChange;
@@ -40,7 +39,7 @@ class RescueTest {
   private static final Credentials WHO = Credentials.ROOT;
 
   @TempDir private Path rescue;
-  private final LeasingCluster cluster = new LeasingCluster(1);
+  private final FakeCluster cluster = new FakeCluster(1);
   private TestClient client;
   private Vfs vfs;
   private InodeId out;
@@ -49,11 +48,9 @@ class RescueTest {
   /** The first rescue directory cannot be created. */
   @BeforeEach
   void lease() {
-    cluster.letsWrite = true;
     cluster.spareBytes(1L << 40);
     client = new TestClient(cluster, List.of(Path.of("/dev/null/rescue"), rescue));
     vfs = client.vfs;
-    client.takeLeases(_ -> {});
     out = vfs.makeNode(InodeId.ROOT, FileName.of("out"), NewMode.of(0040755), 0, WHO).inode();
     put("old", LARGE);
     vfs.syncAll();
@@ -151,7 +148,13 @@ class RescueTest {
     FakeCluster old = new FakeCluster(1);
     HurriedClock clock = new HurriedClock();
     byte[] bytes = TestClient.random(3, Extent.BLOCK_BYTES_MAX + 1000);
-    try (TestClient plain = new TestClient(old, List.of(rescue), clock)) {
+    try (TestClient plain =
+        TestClient.library(
+            old,
+            clock,
+            ClientSettings.defaults(old.addresses(), "test")
+                .withWriteBehind(true)
+                .withRescueDirectories(List.of(rescue)))) {
       Vfs.OpenFile file = plain.create("late");
       old.faults =
           message ->

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** How many questions and commands an operation costs: that is what its time is. */
+/** How many questions and commands an operation costs: that is what its time is. Without leases. */
 class RoundTripTest {
   private final FakeCluster cluster = new FakeCluster(1);
   private final FakeClock clock = new FakeClock();
@@ -34,7 +34,7 @@ class RoundTripTest {
 
   @BeforeEach
   void connect() {
-    client = new TestClient(cluster, clock, 8 << 20); // nothing is forgotten meanwhile
+    client = TestClient.library(cluster, clock, 8 << 20); // nothing is forgotten meanwhile
     // The first ids are granted by then.
     client.vfs.release(client.create("warm"));
   }
@@ -197,7 +197,7 @@ class RoundTripTest {
                 Credentials.ROOT));
       }
     }
-    try (TestClient other = new TestClient(cluster, new FakeClock(), 8 << 20)) {
+    try (TestClient other = TestClient.library(cluster, new FakeClock(), 8 << 20)) {
       int questions = cluster.queries.get();
       for (int i = 0; i < directories; i++) {
         InodeId _ = other.lookup("d" + i).inode();

@@ -23,12 +23,18 @@ class ScarceSpaceTest {
 
   private final FakeCluster cluster = new FakeCluster(3);
   private final Trouble trouble = new Trouble(cluster);
-  private final TestClient client = new TestClient(cluster, trouble.clock, 4 << 20);
+  private TestClient client = new TestClient(cluster, trouble.clock, 4 << 20);
 
   @AfterEach
   void close() {
     trouble.end();
     client.close();
+  }
+
+  /** Replaces the client, for a test of the library. */
+  private void withoutLeases() {
+    client.close();
+    client = TestClient.library(cluster, trouble.clock, 4 << 20);
   }
 
   @Test
@@ -63,6 +69,7 @@ class ScarceSpaceTest {
 
   @Test
   void anAppendInSmallerBlocksIsOneCommand() {
+    withoutLeases();
     cluster.blocks.longestRun = 4096;
     client.vfs.release(client.create("f"));
     Vfs.OpenFile file = client.append("f");
@@ -187,6 +194,7 @@ class ScarceSpaceTest {
 
   @Test
   void whatAWriteLeavesInAFileThatWasClosedMeanwhileIsFlushed() {
+    withoutLeases();
     Vfs.OpenFile full = client.create("full");
     Vfs.OpenFile file = client.create("f");
     byte[] bytes = TestClient.random(1, 1000);

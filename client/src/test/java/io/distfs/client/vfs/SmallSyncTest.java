@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.distfs.client.fake.FakeCluster;
 import io.distfs.client.fake.HurriedClock;
-import io.distfs.client.lease.LeasingCluster;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.AttributeChange;
@@ -34,7 +33,7 @@ class SmallSyncTest {
   private static final int PAGE = 4096;
   private static final Duration LONG = Duration.ofSeconds(30);
 
-  private final LeasingCluster cluster = new LeasingCluster(1);
+  private final FakeCluster cluster = new FakeCluster(1);
   private final HurriedClock clock = new HurriedClock();
   private final TestClient client = new TestClient(cluster, clock, 32 << 20, LONG);
   private final Vfs vfs = client.vfs;
@@ -47,9 +46,7 @@ class SmallSyncTest {
   /** The clock stands still, so that no timer adds a request. */
   @BeforeEach
   void lease() {
-    cluster.letsWrite = true;
     cluster.spareBytes(1L << 40);
-    client.takeLeases(_ -> {});
     clock.run(0);
     cluster.faults =
         message -> {
@@ -135,7 +132,7 @@ class SmallSyncTest {
 
   /** More extents than one response lists, and a full inline budget behind them. */
   private Vfs.OpenFile reopenFragmented() {
-    try (TestClient earlier = new TestClient(cluster)) {
+    try (TestClient earlier = TestClient.library(cluster)) {
       Vfs.OpenFile file = earlier.create("f");
       for (int page = 0; page < 4000; page += 2) {
         write(earlier, file, page * PAGE, PAGE);
@@ -207,7 +204,6 @@ class SmallSyncTest {
   void copyIsAbandonedWhenAnotherClientWrites() {
     Vfs.OpenFile file = relocating();
     try (TestClient other = new TestClient(cluster)) {
-      other.takeLeases(_ -> {});
       Vfs.OpenFile same = other.vfs.open(file.inode(), 2, Credentials.ROOT);
       write(other, same, 0, PAGE);
       other.vfs.release(same);

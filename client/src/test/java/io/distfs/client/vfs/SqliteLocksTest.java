@@ -124,6 +124,7 @@ class SqliteLocksTest {
 
   @Test
   void aConnectionOfALostSessionCannotWriteToItsLog() {
+    cluster.leases.letsWrite = false; // so the creates below wait for the leader
     connect(one, database(WAL), 1);
     Vfs.OpenFile log = one.create("db-wal");
     Vfs.OpenFile other = one.create("other");

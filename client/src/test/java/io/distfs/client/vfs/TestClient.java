@@ -1,5 +1,6 @@
 package io.distfs.client.vfs;
 
+import static io.distfs.client.vfs.ClientSettings.CACHE_TIMEOUT_DEFAULT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -29,7 +30,10 @@ import java.util.Random;
 import java.util.function.Consumer;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
-/** A whole client over a fake cluster, with what tests do over and over. */
+/**
+ * A whole client over a fake cluster, with what tests do over and over. It takes leases as a mount
+ * does, unless it is made by {@link #library} or {@link #alone}.
+ */
 final class TestClient implements AutoCloseable {
   static final int CREATE = 0102;
   static final int APPEND = 02000;
@@ -48,14 +52,83 @@ final class TestClient implements AutoCloseable {
   }
 
   TestClient(FakeCluster cluster, ClientClock clock, long writeBufferBytes, Duration deadline) {
+    this(cluster, clock, settings(cluster, writeBufferBytes, deadline, CACHE_TIMEOUT_DEFAULT));
+  }
+
+  /** One that saves what it cannot deliver. */
+  TestClient(FakeCluster cluster, List<Path> rescueDirectories) {
     this(
         cluster,
-        clock,
-        settings(cluster, writeBufferBytes, deadline, ClientSettings.CACHE_TIMEOUT_DEFAULT));
+        ClientClock.system(),
+        ClientSettings.defaults(cluster.addresses(), "test")
+            .withWriteBehind(true)
+            .withRescueDirectories(rescueDirectories));
+  }
+
+  TestClient(FakeCluster cluster, ClientClock clock, StateJournal journal) {
+    this(
+        ClientAssembly.assemble(
+                ClientSettings.defaults(cluster.addresses(), "test"),
+                new ClientAssembly.Outside(
+                    cluster, FakeCluster.placement(), clock, cluster.addresses()),
+                journal)
+            .connect(MetadataClient::connect));
+    takeLeases(_ -> {});
   }
 
   private TestClient(FakeCluster cluster, ClientClock clock, ClientSettings settings) {
-    this.vfs = DistfsClient.connect(settings, cluster, FakeCluster.placement(), clock);
+    this(DistfsClient.connect(settings, cluster, FakeCluster.placement(), clock));
+    takeLeases(_ -> {});
+  }
+
+  /** Leaves the leases to the caller. */
+  TestClient(Vfs vfs) {
+    this.vfs = vfs;
+  }
+
+  /** One without leases, as the path and inode APIs of the library are. */
+  static TestClient library(FakeCluster cluster) {
+    return library(cluster, ClientClock.system(), 8 << 20);
+  }
+
+  static TestClient library(FakeCluster cluster, ClientClock clock, long writeBufferBytes) {
+    return library(cluster, clock, writeBufferBytes, DEADLINE);
+  }
+
+  static TestClient library(
+      FakeCluster cluster, ClientClock clock, long writeBufferBytes, Duration deadline) {
+    return library(
+        cluster, clock, settings(cluster, writeBufferBytes, deadline, CACHE_TIMEOUT_DEFAULT));
+  }
+
+  static TestClient library(FakeCluster cluster, ClientClock clock, ClientSettings settings) {
+    return new TestClient(DistfsClient.connect(settings, cluster, FakeCluster.placement(), clock));
+  }
+
+  /** For a test that runs in both modes. */
+  static TestClient of(FakeCluster cluster, long writeBufferBytes, boolean takesLeases) {
+    return takesLeases
+        ? new TestClient(cluster, ClientClock.system(), writeBufferBytes)
+        : library(cluster, ClientClock.system(), writeBufferBytes);
+  }
+
+  /** One without leases that caches for an hour. */
+  static TestClient alone(FakeCluster cluster) {
+    return alone(cluster, DEADLINE);
+  }
+
+  /** The same with another deadline for its operations. */
+  static TestClient alone(FakeCluster cluster, Duration deadline) {
+    return library(
+        cluster, ClientClock.system(), settings(cluster, 8 << 20, deadline, Duration.ofHours(1)));
+  }
+
+  /** The same, at whose deadline changes that were sent time out too. */
+  static TestClient aloneAndSoft(FakeCluster cluster, Duration deadline) {
+    return library(
+        cluster,
+        ClientClock.system(),
+        settings(cluster, 8 << 20, deadline, Duration.ofHours(1)).withSoft(true));
   }
 
   private static ClientSettings settings(
@@ -73,52 +146,6 @@ final class TestClient implements AutoCloseable {
             false,
             ClientSettings.SERVER_USER_DEFAULT)
         .withWriteBehind(true);
-  }
-
-  TestClient(Vfs vfs) {
-    this.vfs = vfs;
-  }
-
-  /** One that saves what it cannot deliver. */
-  TestClient(FakeCluster cluster, List<Path> rescueDirectories) {
-    this(cluster, rescueDirectories, ClientClock.system());
-  }
-
-  TestClient(FakeCluster cluster, ClientClock clock, StateJournal journal) {
-    this.vfs =
-        ClientAssembly.assemble(
-                ClientSettings.defaults(cluster.addresses(), "test"),
-                new ClientAssembly.Outside(
-                    cluster, FakeCluster.placement(), clock, cluster.addresses()),
-                journal)
-            .connect(MetadataClient::connect);
-  }
-
-  TestClient(FakeCluster cluster, List<Path> rescueDirectories, ClientClock clock) {
-    ClientSettings settings =
-        ClientSettings.defaults(cluster.addresses(), "test")
-            .withWriteBehind(true)
-            .withRescueDirectories(rescueDirectories);
-    this.vfs = DistfsClient.connect(settings, cluster, FakeCluster.placement(), clock);
-  }
-
-  /** One that believes what it knows for an hour. */
-  static TestClient alone(FakeCluster cluster) {
-    return alone(cluster, DEADLINE);
-  }
-
-  /** The same with another deadline for its operations. */
-  static TestClient alone(FakeCluster cluster, Duration deadline) {
-    return new TestClient(
-        cluster, ClientClock.system(), settings(cluster, 8 << 20, deadline, Duration.ofHours(1)));
-  }
-
-  /** The same, at whose deadline changes that were sent time out too. */
-  static TestClient aloneAndSoft(FakeCluster cluster, Duration deadline) {
-    return new TestClient(
-        cluster,
-        ClientClock.system(),
-        settings(cluster, 8 << 20, deadline, Duration.ofHours(1)).withSoft(true));
   }
 
   Vfs.OpenFile create(String name) {
@@ -206,7 +233,7 @@ final class TestClient implements AutoCloseable {
 
   /** Another client finds just these bytes in a file. */
   static void assertReadElsewhere(FakeCluster cluster, String name, byte[] bytes) {
-    try (TestClient other = new TestClient(cluster)) {
+    try (TestClient other = library(cluster)) {
       Vfs.OpenFile file = other.open(name);
       assertThat(other.read(file, 0, bytes.length + 1)).isEqualTo(bytes);
       other.vfs.release(file);

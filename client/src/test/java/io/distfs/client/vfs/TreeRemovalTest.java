@@ -3,7 +3,6 @@ package io.distfs.client.vfs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.client.fake.FakeCluster;
-import io.distfs.client.lease.LeasingCluster;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.FileType;
@@ -19,7 +18,7 @@ class TreeRemovalTest {
   private static final NewMode DIRECTORY = NewMode.of(FileType.DIRECTORY.modeBits() | 0755);
   private static final Credentials WHO = Credentials.ROOT;
 
-  private final LeasingCluster cluster = new LeasingCluster(1);
+  private final FakeCluster cluster = new FakeCluster(1);
 
   @Test
   void directoriesAreListedAheadOfTheCallerAndManyAtOnce() {
@@ -27,7 +26,6 @@ class TreeRemovalTest {
     try (TestClient maker = new TestClient(cluster)) {
       directories = plant(maker.vfs, InodeId.ROOT, 4);
     }
-    cluster.letsWrite = true;
     Queue<Thread> asking = new ConcurrentLinkedQueue<>();
     cluster.faults =
         message -> {
@@ -38,7 +36,6 @@ class TreeRemovalTest {
         };
 
     try (TestClient remover = new TestClient(cluster)) {
-      remover.takeLeases(_ -> {});
       empty(remover, InodeId.ROOT);
       assertThat(remover.names(InodeId.ROOT)).isEmpty();
     }

@@ -22,7 +22,10 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Calls while no server answers, once the first of them has waited in vain. */
+/**
+ * Calls while no server answers, once the first of them has waited in vain. Without leases, since
+ * only then is unsent data given up at the deadline.
+ */
 class WithoutServersTest {
   private static final Duration DEADLINE = Duration.ofSeconds(3);
 
@@ -31,7 +34,7 @@ class WithoutServersTest {
 
   private final FakeCluster cluster = new FakeCluster(3);
   private final TestClient client =
-      new TestClient(cluster, ClientClock.system(), 8 << 20, DEADLINE);
+      TestClient.library(cluster, ClientClock.system(), 8 << 20, DEADLINE);
 
   @AfterEach
   void close() {

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.distfs.client.fake.FakeCluster;
 import io.distfs.client.fake.HurriedClock;
-import io.distfs.client.lease.LeasingCluster;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.AttributeChange;
@@ -34,7 +33,7 @@ class WriteBehindTest {
   private static final Timestamp THEN = new Timestamp(12345, 6);
   private static final Credentials WHO = Credentials.ROOT;
 
-  private final LeasingCluster cluster = new LeasingCluster(1);
+  private final FakeCluster cluster = new FakeCluster(1);
   private final HurriedClock clock = new HurriedClock();
   private final TestClient client = new TestClient(cluster, clock, 32 << 20);
   private final Vfs vfs = client.vfs;
@@ -42,9 +41,7 @@ class WriteBehindTest {
   /** The top folder is leased and all known, and so is that there is room. */
   @BeforeEach
   void lease() {
-    cluster.letsWrite = true;
     cluster.spareBytes(1L << 40);
-    client.takeLeases(_ -> {});
     InodeId _ = put("old", LARGE);
     commit(); // the next change would wait for this upload
     assertThat(names()).containsExactly("old");
@@ -263,7 +260,7 @@ class WriteBehindTest {
   @Test
   void whatIsWrittenGetsTheLeadersTimeWhereThisMachinesClockIsOff() {
     Timestamp leaders = clock.now().plusSeconds(3600);
-    cluster.time = leaders;
+    cluster.leases.time = leaders;
     Vfs.OpenFile file = client.open("old");
     await()
         .untilAsserted(
@@ -276,7 +273,7 @@ class WriteBehindTest {
 
   @Test
   void withoutRoomEachCallWaits() {
-    cluster.hasRoom = false;
+    cluster.leases.hasRoom = false;
     AtomicInteger number = new AtomicInteger();
     await()
         .ignoreExceptions()
@@ -288,7 +285,7 @@ class WriteBehindTest {
 
   @Test
   void atTheInlineCapSmallFilesAreWrittenBehindAsBlocks() {
-    cluster.isInlineFull = true;
+    cluster.leases.isInlineFull = true;
     AtomicInteger number = new AtomicInteger();
     await()
         .until(
@@ -312,7 +309,7 @@ class WriteBehindTest {
   @Test
   void oldFilesAreRemovedWithFewCommitsAndListedFromMemory() {
     IntStream.range(0, 300).forEach(i -> cluster.plant("f" + i));
-    cluster.lapses = 1;
+    cluster.leases.lapses = 1;
     await().until(() -> names().size() > 300);
     int commands = cluster.mutations.get();
     int questions = cluster.queries.get();

@@ -23,11 +23,14 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What happens to written bytes when things go wrong, and in which order things reach servers. */
+/**
+ * What happens to written bytes when things go wrong, and in which order things reach servers.
+ * Without leases, since only then is unsent data given up at the deadline.
+ */
 class WriteErrorTest {
   private final FakeCluster cluster = new FakeCluster(3);
   private final Trouble trouble = new Trouble(cluster);
-  private final TestClient client = new TestClient(cluster, trouble.clock, 4 << 20);
+  private final TestClient client = TestClient.library(cluster, trouble.clock, 4 << 20);
 
   @AfterEach
   void close() {
@@ -186,7 +189,7 @@ class WriteErrorTest {
     assertThat(client.read(file, 0, 500_000)).isEqualTo(bytes);
     cluster.blocks.corrupt(2);
     client.vfs.release(file);
-    try (TestClient other = new TestClient(cluster)) {
+    try (TestClient other = TestClient.library(cluster)) {
       Vfs.OpenFile damaged = other.open("f");
       TestClient.assertErrno(Errno.EIO, () -> other.read(damaged, 0, 500_000));
       other.vfs.release(damaged);
@@ -201,7 +204,7 @@ class WriteErrorTest {
     Vfs.OpenFile file = client.create("f");
     client.write(file, 0, TestClient.random(1, 500_000));
     client.vfs.sync(file, false);
-    try (TestClient other = new TestClient(cluster)) {
+    try (TestClient other = TestClient.library(cluster)) {
       Vfs.OpenFile reader = other.open("f");
       cluster.kill(3);
       cluster.blocks.delete(1);

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.distfs.client.fake.FakeCluster;
 import io.distfs.client.fake.HurriedClock;
-import io.distfs.client.lease.LeasingCluster;
 import io.distfs.shared.message.BlockPiece;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -21,16 +20,14 @@ class WriteThrottleTest {
   private static final byte[] MEBIBYTE = TestClient.random(1, 1 << 20);
   private static final Duration LONG = Duration.ofSeconds(30);
 
-  private final LeasingCluster cluster = new LeasingCluster(1);
+  private final FakeCluster cluster = new FakeCluster(1);
   private final HurriedClock clock = new HurriedClock();
   private final TestClient client = new TestClient(cluster, clock, 32 << 20, LONG.multipliedBy(2));
   private Vfs.OpenFile stream;
 
   @BeforeEach
   void lease() {
-    cluster.letsWrite = true;
     cluster.spareBytes(1L << 40);
-    client.takeLeases(_ -> {});
     clock.run(0);
     stream = client.create("stream");
     client.vfs.syncAll();

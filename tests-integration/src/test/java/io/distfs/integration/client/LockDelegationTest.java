@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.distfs.client.call.LeaseCalls;
 import io.distfs.client.call.ServerCalls;
 import io.distfs.client.vfs.ClientSettings;
 import io.distfs.client.vfs.DistfsClient;
@@ -71,7 +70,7 @@ class LockDelegationTest {
       return (ServerCalls)
           Proxy.newProxyInstance(
               getClass().getClassLoader(),
-              new Class<?>[] {ServerCalls.class, LeaseCalls.class},
+              new Class<?>[] {ServerCalls.class},
               (_, method, arguments) -> {
                 if (partitioned && method.getReturnType() == CompletableFuture.class) {
                   return CompletableFuture.failedFuture(

@@ -1,4 +1,4 @@
-package io.distfs.client.lease;
+package io.distfs.client.fake;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -21,10 +21,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The faults and leases of the fake reach changes that go together. */
-class LeasingClusterTest {
+class FakeClusterTest {
   private static final Duration DEADLINE = Duration.ofSeconds(8);
 
-  private final LeasingCluster cluster = new LeasingCluster(1);
+  private final FakeCluster cluster = new FakeCluster(1);
   private final HostPort leader = cluster.addresses().getFirst();
   private final InodeId file = cluster.plant("f");
   private final SessionId session = open();
