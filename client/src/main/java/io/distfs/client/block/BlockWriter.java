@@ -77,7 +77,7 @@ final class BlockWriter {
   }
 
   void batchWhile(BooleanSupplier isWanted) {
-    batches = () -> calls.sendsBatches() && isWanted.getAsBoolean();
+    batches = isWanted;
   }
 
   /** One block on its way: what does not change between attempts. */

@@ -174,11 +174,6 @@ public final class RpcServerCalls implements ServerCalls {
   }
 
   @Override
-  public boolean sendsBatches() {
-    return true;
-  }
-
-  @Override
   public CompletableFuture<BlockBytes> readBlock(HostPort to, BlockRead read, Duration deadline) {
     return withPayload(to, BlockRpcs.BLOCK_READ, read, deadline, BlockBytes::new);
   }

@@ -2,8 +2,6 @@ package io.distfs.client.call;
 
 import io.distfs.client.uplink.Uplink;
 import io.distfs.shared.cluster.HostPort;
-import io.distfs.shared.error.Errno;
-import io.distfs.shared.error.FsException;
 import io.distfs.shared.message.AwaitLock;
 import io.distfs.shared.message.BlockAbandon;
 import io.distfs.shared.message.BlockBatch;
@@ -47,16 +45,8 @@ public interface ServerCalls extends MetaCalls, LeaseCalls, AutoCloseable {
       HostPort to, BlockPiece piece, Payload data, Duration deadline);
 
   /** Small blocks for one chain, with a reply for each; takes over the data. */
-  default CompletableFuture<List<BlockPiece.Reply>> sendBatch(
-      HostPort to, BlockBatch batch, Payload data, Duration deadline) {
-    data.close();
-    return CompletableFuture.failedFuture(new FsException(Errno.EOPNOTSUPP, "no batches"));
-  }
-
-  /** Whether {@link #sendBatch} is implemented. */
-  default boolean sendsBatches() {
-    return false;
-  }
+  CompletableFuture<List<BlockPiece.Reply>> sendBatch(
+      HostPort to, BlockBatch batch, Payload data, Duration deadline);
 
   /** A range of a block; the caller closes the payload. */
   CompletableFuture<BlockBytes> readBlock(HostPort to, BlockRead read, Duration deadline);

@@ -24,6 +24,7 @@ import io.distfs.shared.message.AwaitLease;
 import io.distfs.shared.message.AwaitLock;
 import io.distfs.shared.message.AwaitRecall;
 import io.distfs.shared.message.BlockAbandon;
+import io.distfs.shared.message.BlockBatch;
 import io.distfs.shared.message.BlockLocate;
 import io.distfs.shared.message.BlockPiece;
 import io.distfs.shared.message.BlockRead;
@@ -517,6 +518,24 @@ public class FakeCluster implements ServerCalls {
   public CompletableFuture<BlockPiece.Reply> sendLastPiece(
       HostPort to, BlockPiece piece, Payload data, Duration deadline) {
     return call(to, piece, () -> blocks.store(at(to), piece, data, dead));
+  }
+
+  /** Block by block, so {@link #faults} sees each as a {@link BlockPiece}. */
+  @Override
+  public CompletableFuture<List<BlockPiece.Reply>> sendBatch(
+      HostPort to, BlockBatch batch, Payload data, Duration deadline) {
+    ByteBuffer bytes = ByteBuffer.allocate(data.bytes());
+    try (data) {
+      Arrays.stream(data.views()).forEach(bytes::put);
+    }
+    List<CompletableFuture<BlockPiece.Reply>> replies = new ArrayList<>();
+    int at = 0;
+    for (BlockPiece block : batch.blocks()) {
+      replies.add(sendLastPiece(to, block, Payload.of(bytes.slice(at, block.length())), deadline));
+      at += block.length();
+    }
+    return CompletableFuture.allOf(replies.toArray(CompletableFuture<?>[]::new))
+        .thenApply(_ -> replies.stream().map(CompletableFuture::join).toList());
   }
 
   @Override

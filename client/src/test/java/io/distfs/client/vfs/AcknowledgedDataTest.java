@@ -65,8 +65,12 @@ class AcknowledgedDataTest {
   }
 
   private void put(String name) {
+    put(name, LARGE);
+  }
+
+  private void put(String name, byte[] content) {
     Vfs.OpenFile file = client.create(name);
-    client.write(file, 0, LARGE);
+    client.write(file, 0, content);
     vfs.flush(file);
     vfs.release(file);
   }
@@ -305,7 +309,7 @@ class AcknowledgedDataTest {
   @Timeout(60)
   void statOfAFileWithAHeldModeWaitsForNoOtherUpload() {
     InodeId copy = putHeld();
-    put("second");
+    put("second", new byte[BlockPiece.BYTES_MAX + 1]); // too large to share a batch with the copy
     vfs.setAttributes(copy, AttributeChange.ofMode(0600), WHO);
     cluster.faults =
         message ->
