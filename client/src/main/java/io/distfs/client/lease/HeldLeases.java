@@ -28,12 +28,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   NONE -- wanted --> SUSPENDED -- the leader has heard the session --> LEASED
- *    ^                  |     ^                                           |
- *    +-- servers -------+     +------- silence, or the session is over ---+
- *        without leases
+ *                          ^                                           |
+ *                          +------- silence, or the session is over ---+
  * </pre>
  *
- * <p>With none, what is remembered holds for a time; suspended, nothing does.
+ * <p>NONE is the mode of the library's path and inode APIs, which cache for a fixed time. While
+ * suspended, nothing is cached.
  *
  * <p>An answer that brings no lease of an inode ends the one there was: something has changed
  * there, or is about to. Whoever asks first then gets the next one. So all that was asked for since

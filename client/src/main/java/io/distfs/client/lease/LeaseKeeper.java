@@ -43,7 +43,8 @@ public final class LeaseKeeper {
   /** After a failure: all changes wait until a new leader has heard every session. */
   private static final long RETRY_NANOS = 200_000_000L;
 
-  private static final Duration ALIVE_LIMIT = Duration.ofSeconds(3);
+  /** Outlasts a failover. After it the front end serves as in an outage, and caches nothing. */
+  private static final Duration FIRST_REPLY_LIMIT = Duration.ofSeconds(30);
 
   private static final Duration CLOCK_STEP_TOLD = Duration.ofSeconds(1);
 
@@ -67,7 +68,7 @@ public final class LeaseKeeper {
   @GuardedBy("lock")
   private @Nullable HostPort lastLeader;
 
-  private final CompletableFuture<Void> firstAnswer = new CompletableFuture<>();
+  private final CompletableFuture<Void> firstReply = new CompletableFuture<>();
   private volatile boolean wanted;
 
   /** The session that has told the servers of its bounded creations. */
@@ -149,13 +150,14 @@ public final class LeaseKeeper {
 
   /**
    * There is a front end that can be told to forget: from now on nothing is believed without a
-   * lease. Waits a moment for the leader's reply.
+   * lease. Returns when the leader has accepted a keep-alive, or the session is lost. A successor
+   * does not wait, since it must take over during an outage too.
    */
   public void begin() {
     held.suspend();
     wanted = true;
     if (!recalls.isPaused()) {
-      Waiting.until(Scheduler.current().completeOnTimeout(firstAnswer, null, ALIVE_LIMIT));
+      Waiting.until(Scheduler.current().completeOnTimeout(firstReply, null, FIRST_REPLY_LIMIT));
     }
   }
 
@@ -243,7 +245,9 @@ public final class LeaseKeeper {
                   } else if (of.alive()) {
                     heard(of, reply, sent, sentBoot);
                   }
-                  firstAnswer.complete(null);
+                  if (thrown == null || !of.alive()) {
+                    firstReply.complete(null);
+                  }
                 });
   }
 

@@ -11,6 +11,7 @@ import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Generation;
+import io.distfs.shared.message.KeepAlive;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -64,6 +65,20 @@ class LeasesTest {
       one.vfs.unlink(InodeId.ROOT, FileName.of("f"), Credentials.ROOT);
     }
     assertThat(forgotten).contains(InodeId.ROOT);
+  }
+
+  @Test
+  void aMountBeginsToServeOnlyOnceTheLeaderHasAcceptedAKeepAlive() {
+    AtomicInteger sent = new AtomicInteger();
+    cluster.faults =
+        message ->
+            message instanceof KeepAlive && sent.incrementAndGet() <= 3
+                ? FakeCluster.Fault.LOSE_REQUEST
+                : FakeCluster.Fault.NONE;
+
+    one.takeLeases(_ -> {});
+
+    assertThat(one.vfs.believedNanos(one.vfs.getAttributes(InodeId.ROOT))).isPositive();
   }
 
   @Test
