@@ -86,11 +86,11 @@ class AccessTest {
                   server,
                   Lane.CONTROL,
                   MessageKind.ENROLL,
-                  RpcClient.Outgoing.of(EnrolCodec.encode(request)),
+                  RpcClient.Outgoing.of(EnrolCodec.REQUEST.encode(request)),
                   SOON)
               .join();
       reply.payload().close();
-      return EnrolCodec.decodeReply(reply.header());
+      return EnrolCodec.REPLY.decode(reply.header());
     } catch (CompletionException e) {
       throw e.getCause() instanceof FsException refused ? refused : e;
     }
@@ -202,7 +202,7 @@ class AccessTest {
             cluster.addresses().getFirst(),
             Lane.CONTROL,
             MessageKind.ADMIN,
-            RpcClient.Outgoing.of(AdminCodec.encode(new AdminRequest.ListTokens())),
+            RpcClient.Outgoing.of(AdminCodec.REQUEST.encode(new AdminRequest.ListTokens())),
             SOON);
     assertThatThrownBy(call::join).hasMessageContaining("over the admin socket only");
   }

@@ -27,11 +27,11 @@ record Administrator(List<Path> folders) {
             () -> {
               for (Path folder : folders) {
                 try {
-                  return AdminCodec.decodeAnswer(
+                  return AdminCodec.ANSWER.decode(
                       AdminCall.ask(
                           folder.resolve("admin"),
                           MessageKind.ADMIN,
-                          AdminCodec.encode(request),
+                          AdminCodec.REQUEST.encode(request),
                           SOON));
                 } catch (NotLeaderException _) { // the next one is
                 } catch (FsException e) {

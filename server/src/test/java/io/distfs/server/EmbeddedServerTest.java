@@ -111,7 +111,7 @@ class EmbeddedServerTest {
 
     try (Payload payload = reply.payload()) {
       List<Errno> statuses =
-          VectorReadCodec.decodeReply(reply.header()).parts().stream()
+          VectorReadCodec.REPLY.decode(reply.header()).parts().stream()
               .map(VectorRead.Part::status)
               .toList();
       // A busy server responds to the first ranges only.

@@ -72,8 +72,8 @@ public final class LeasingClient implements AutoCloseable {
   public LeasedKeepAlive.Reply keepAlive() {
     LeasedKeepAlive sign = new LeasedKeepAlive(session, generation, 0);
     LeasedKeepAlive.Reply reply =
-        LeaseCodec.decodeKept(
-            client.callLeader(MessageKind.LEASED_KEEP_ALIVE, LeaseCodec.encodeKeepAlive(sign)));
+        LeaseCodec.KEEP_ALIVE_REPLY.decode(
+            client.callLeader(MessageKind.LEASED_KEEP_ALIVE, LeaseCodec.KEEP_ALIVE.encode(sign)));
     generation = reply.generation();
     return reply;
   }
@@ -83,17 +83,17 @@ public final class LeasingClient implements AutoCloseable {
   }
 
   public LeasedQuery.Reply query(Generation sureOf, Query query) {
-    ByteBuffer message = LeaseCodec.encodeQuery(new LeasedQuery(session, sureOf, query));
-    return LeaseCodec.decodeAnswer(client.callLeader(MessageKind.LEASED_QUERY, message));
+    ByteBuffer message = LeaseCodec.QUERY.encode(new LeasedQuery(session, sureOf, query));
+    return LeaseCodec.ANSWER.decode(client.callLeader(MessageKind.LEASED_QUERY, message));
   }
 
   public LeasedOutcome mutate(Mutation mutation) {
     ByteBuffer message = CommandCodec.encode(client.next(mutation));
-    return LeaseCodec.decodeOutcome(client.callLeader(MessageKind.LEASED_MUTATE, message));
+    return LeaseCodec.OUTCOME.decode(client.callLeader(MessageKind.LEASED_MUTATE, message));
   }
 
   public void await(List<AwaitLease.Wanted> wanted) {
-    ByteBuffer message = RecallCodec.encodeWish(new AwaitLease(session, wanted));
+    ByteBuffer message = RecallCodec.AWAIT_LEASE.encode(new AwaitLease(session, wanted));
     client.callLeader(MessageKind.AWAIT_LEASE, message);
   }
 
@@ -101,9 +101,9 @@ public final class LeasingClient implements AutoCloseable {
     while (!closed) {
       for (HostPort server : servers) {
         try {
-          ByteBuffer question = RecallCodec.encodeAwait(new AwaitRecall(session));
+          ByteBuffer question = RecallCodec.AWAIT.encode(new AwaitRecall(session));
           ByteBuffer reply = call(server, MessageKind.AWAIT_RECALL, question);
-          giveBack(server, RecallCodec.decodeRecalls(reply).recalls());
+          giveBack(server, RecallCodec.RECALLS.decode(reply).recalls());
         } catch (NotLeaderException | FsException e) {
           Scheduler.current().parkNanos(PAUSE_NANOS); // another one leads, or none now
         }
@@ -116,7 +116,7 @@ public final class LeasingClient implements AutoCloseable {
     if (givesBack && !recalls.isEmpty()) {
       List<Recalled.Done> done =
           recalls.stream().map(recall -> new Recalled.Done(recall.number(), 0)).toList();
-      call(leader, MessageKind.RECALLED, RecallCodec.encodeDone(new Recalled(session, done)));
+      call(leader, MessageKind.RECALLED, RecallCodec.RECALLED.encode(new Recalled(session, done)));
     }
   }
 

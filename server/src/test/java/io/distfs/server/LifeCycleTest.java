@@ -239,7 +239,7 @@ class LifeCycleTest {
   private List<BlockPiece.Reply> send(List<BlockPiece> blocks, byte[] bytes) {
     var message =
         new RpcClient.Outgoing(
-            BlockCodec.encodeBatch(new BlockBatch(blocks)), Payload.of(ByteBuffer.wrap(bytes)));
+            BlockCodec.BATCH.encode(new BlockBatch(blocks)), Payload.of(ByteBuffer.wrap(bytes)));
     return BlockCodec.decodeBatchReply(
         client.call(address, Lane.BULK, MessageKind.BLOCK_BATCH, message).header(), blocks.size());
   }

@@ -312,7 +312,8 @@ class MetadataRebuildTest {
   }
 
   private List<String> healthCodes() {
-    return HealthCodec.decodeReport(client.callLeader(MessageKind.HEALTH, ByteBuffer.allocate(0)))
+    return HealthCodec.REPORT
+        .decode(client.callLeader(MessageKind.HEALTH, ByteBuffer.allocate(0)))
         .checks()
         .stream()
         .map(HealthCheck::code)
@@ -321,8 +322,8 @@ class MetadataRebuildTest {
 
   private ScrubReport scrub(ServerId server) {
     RpcClient.Outgoing request =
-        RpcClient.Outgoing.of(MaintenanceCodec.encodeScrub(new ScrubRequest(1, 0)));
-    return MaintenanceCodec.decodeScrubReport(
+        RpcClient.Outgoing.of(MaintenanceCodec.SCRUB.encode(new ScrubRequest(1, 0)));
+    return MaintenanceCodec.SCRUB_REPORT.decode(
         client.call(address(server), Lane.CONTROL, MessageKind.SCRUB, request).header());
   }
 

@@ -172,7 +172,8 @@ class ReplicaRacesTest {
       awaitDrain("is drained");
     }
     askLeader(
-        MessageKind.SERVER_ADMIN, ServerRequestCodec.encode(new ServerRequest.Remove(TWO, false)));
+        MessageKind.SERVER_ADMIN,
+        ServerRequestCodec.REQUEST.encode(new ServerRequest.Remove(TWO, false)));
     await(() -> leaderState().map().server(TWO) == null);
     if (!waits) {
       commit(block, holders);
@@ -264,7 +265,7 @@ class ReplicaRacesTest {
   private void wantOneReplica() {
     askLeader(
         MessageKind.ADMIN,
-        AdminCodec.encode(new AdminRequest.ChangeMembers(new MemberChange.SetCopies(1))));
+        AdminCodec.REQUEST.encode(new AdminRequest.ChangeMembers(new MemberChange.SetCopies(1))));
   }
 
   /** Flips a bit in one page of a server's replica. */
@@ -296,12 +297,12 @@ class ReplicaRacesTest {
 
   private String awaitDrain(String wanted) {
     ByteBuffer request =
-        MaintenanceCodec.encodeRequest(new JobRequest(Operation.DRAIN, 1, TWO.value()));
+        MaintenanceCodec.JOB_REQUEST.encode(new JobRequest(Operation.DRAIN, 1, TWO.value()));
     return Awaitility.await()
         .atMost(SOON)
         .until(
             () ->
-                MaintenanceCodec.decodeProgress(askLeader(MessageKind.MAINTAIN, request)).detail(),
+                MaintenanceCodec.PROGRESS.decode(askLeader(MessageKind.MAINTAIN, request)).detail(),
             Pattern.compile(wanted).asPredicate());
   }
 

@@ -29,6 +29,7 @@ import io.distfs.shared.transport.Lane;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.OtherUsers;
 import io.distfs.shared.transport.RpcClient;
+import io.distfs.shared.wire.Empty;
 import io.distfs.shared.wire.HealthCodec;
 import io.distfs.shared.wire.MaintenanceCodec;
 import java.io.IOException;
@@ -297,9 +298,10 @@ class RolledBackServerTest {
   /** Empty until the server has tried to open it. */
   private List<DiskStatus> status(Path disk) {
     try (TestClient client = new TestClient(List.of(address))) {
-      RpcClient.Outgoing request = RpcClient.Outgoing.of(HealthCodec.encodeVitalsRequest());
-      return HealthCodec.decodeVitals(
-              client.call(address, Lane.CONTROL, MessageKind.VITALS, request).header())
+      RpcClient.Outgoing request =
+          RpcClient.Outgoing.of(HealthCodec.VITALS_REQUEST.encode(Empty.MESSAGE));
+      return HealthCodec.VITALS
+          .decode(client.call(address, Lane.CONTROL, MessageKind.VITALS, request).header())
           .disks()
           .stream()
           .filter(status -> status.path().equals(disk.toString()))
@@ -310,13 +312,13 @@ class RolledBackServerTest {
   /** Waits until the drain has succeeded or failed. */
   private void drainDisk() {
     ByteBuffer drain =
-        MaintenanceCodec.encodeDiskRequest(
+        MaintenanceCodec.DISK_REQUEST.encode(
             new DiskRequest(DiskRequest.Action.DRAIN, ONLY, disks.getFirst().toString()));
     await()
         .atMost(SOON)
         .until(
             () ->
-                MaintenanceCodec.decodeProgress(
+                MaintenanceCodec.PROGRESS.decode(
                     AdminCall.ask(
                         data().resolve("admin"), MessageKind.DISK_ADMIN, drain.duplicate(), SOON)),
             progress -> progress.state() != JobProgress.State.RUNNING);

@@ -85,7 +85,7 @@ class SeveralDisksTest {
         () -> assertThat(state().reports()).allMatch(member -> member.report().blocks() == BLOCKS));
 
     ByteBuffer drain =
-        MaintenanceCodec.encodeDiskRequest(
+        MaintenanceCodec.DISK_REQUEST.encode(
             new DiskRequest(DiskRequest.Action.DRAIN, BOTH.getFirst(), disk.toString()));
     assertThatThrownBy(
             () ->
@@ -98,7 +98,8 @@ class SeveralDisksTest {
     eventually(
         () ->
             assertThat(
-                    MaintenanceCodec.decodeProgress(
+                    MaintenanceCodec.PROGRESS
+                        .decode(
                             AdminCall.ask(
                                 cluster.data(BOTH.getFirst()).resolve("admin"),
                                 MessageKind.DISK_ADMIN,
@@ -134,7 +135,7 @@ class SeveralDisksTest {
       try (Payload payload = reply.payload()) {
         Stream.of(payload.views()).forEach(all::put);
       }
-      done += VectorReadCodec.decodeReply(reply.header()).parts().size();
+      done += VectorReadCodec.REPLY.decode(reply.header()).parts().size();
     }
     return all.array();
   }

@@ -45,6 +45,7 @@ import io.distfs.shared.wire.AnswerCodec;
 import io.distfs.shared.wire.BlockCodec;
 import io.distfs.shared.wire.ClusterCodec;
 import io.distfs.shared.wire.CommandCodec;
+import io.distfs.shared.wire.Empty;
 import io.distfs.shared.wire.KeepAliveCodec;
 import io.distfs.shared.wire.OutcomeCodec;
 import io.distfs.shared.wire.QueryCodec;
@@ -139,23 +140,25 @@ public final class TestClient implements AutoCloseable {
   }
 
   public Answer query(Query query) {
-    return AnswerCodec.decode(callLeader(MessageKind.QUERY, QueryCodec.encode(query)));
+    return AnswerCodec.MESSAGE.decode(
+        callLeader(MessageKind.QUERY, QueryCodec.MESSAGE.encode(query)));
   }
 
   public VerifyReport verify(HostPort server) {
     RpcClient.Outgoing message = RpcClient.Outgoing.of(ByteBuffer.allocate(0));
-    return VerifyCodec.decode(call(server, Lane.CONTROL, MessageKind.VERIFY, message).header());
+    return VerifyCodec.REPORT.decode(
+        call(server, Lane.CONTROL, MessageKind.VERIFY, message).header());
   }
 
   /** Marks an entry, as of which all servers check their states. */
   public long mark() {
-    ByteBuffer question = VerifyCodec.encodeQuestion(new VerifyQuestion.Mark());
-    return VerifyCodec.decodeMarked(callLeader(MessageKind.VERIFY, question)).orElseThrow();
+    ByteBuffer question = VerifyCodec.QUESTION.encode(new VerifyQuestion.Mark());
+    return VerifyCodec.MARKED.decode(callLeader(MessageKind.VERIFY, question));
   }
 
   /** A server's check as of a marked entry. */
   public VerifyReport verifyAt(HostPort server, long index) {
-    ByteBuffer question = VerifyCodec.encodeQuestion(new VerifyQuestion.At(index));
+    ByteBuffer question = VerifyCodec.QUESTION.encode(new VerifyQuestion.At(index));
     return Polling.untilPresent(
         LIMIT, () -> tryVerify(server, question).filter(report -> report.appliedIndex() == index));
   }
@@ -164,7 +167,8 @@ public final class TestClient implements AutoCloseable {
     try {
       RpcClient.Outgoing message = RpcClient.Outgoing.of(question.duplicate());
       return Optional.of(
-          VerifyCodec.decode(call(server, Lane.CONTROL, MessageKind.VERIFY, message).header()));
+          VerifyCodec.REPORT.decode(
+              call(server, Lane.CONTROL, MessageKind.VERIFY, message).header()));
     } catch (FsException e) {
       if (e.errno() != Errno.EAGAIN) {
         throw e;
@@ -174,8 +178,8 @@ public final class TestClient implements AutoCloseable {
   }
 
   public ClusterState cluster(HostPort server) {
-    RpcClient.Outgoing question = RpcClient.Outgoing.of(ClusterCodec.encodeQuestion());
-    return ClusterCodec.decodeState(
+    RpcClient.Outgoing question = RpcClient.Outgoing.of(ClusterCodec.REQUEST.encode(Empty.MESSAGE));
+    return ClusterCodec.STATE.decode(
         call(server, Lane.CONTROL, MessageKind.CLUSTER, question).header());
   }
 
@@ -232,7 +236,7 @@ public final class TestClient implements AutoCloseable {
       Checksums checksums = Checksums.wrap(crc.units(data.duplicate()));
       BlockPiece piece = new BlockPiece(block, bytes.length, offset, checksums, rest, hint);
       RpcClient.Outgoing message =
-          new RpcClient.Outgoing(BlockCodec.encodePiece(piece), Payload.of(data));
+          new RpcClient.Outgoing(BlockCodec.PIECE.encode(piece), Payload.of(data));
       offset += length;
       if (offset == bytes.length) {
         return written(first, message);
@@ -243,7 +247,7 @@ public final class TestClient implements AutoCloseable {
 
   private BlockPiece.Reply written(HostPort first, RpcClient.Outgoing lastPiece) {
     BlockPiece.Reply reply =
-        BlockCodec.decodePieceReply(
+        BlockCodec.PIECE_REPLY.decode(
             call(first, Lane.BULK, MessageKind.BLOCK_PIECE, lastPiece).header());
     if (reply.forced().isEmpty()) {
       throw new FsException(reply.failed().getFirst().errno(), "no server has the block");
@@ -259,7 +263,7 @@ public final class TestClient implements AutoCloseable {
     BlockPiece piece = new BlockPiece(block, bytes.length, 0, checksums, List.of(), hint);
     ByteBuffer data = ByteBuffer.allocateDirect(bytes.length).put(bytes).flip();
     RpcClient.Outgoing message =
-        new RpcClient.Outgoing(BlockCodec.encodePiece(piece), Payload.of(data));
+        new RpcClient.Outgoing(BlockCodec.PIECE.encode(piece), Payload.of(data));
     BlockPiece.Reply _ = written(server, message);
   }
 
@@ -279,7 +283,7 @@ public final class TestClient implements AutoCloseable {
             server,
             Lane.BULK,
             MessageKind.BLOCK_READ,
-            RpcClient.Outgoing.of(BlockCodec.encodeRead(read)));
+            RpcClient.Outgoing.of(BlockCodec.READ.encode(read)));
     try (Payload payload = reply.payload()) {
       ByteBuffer joined = ByteBuffer.allocate(payload.bytes());
       for (ByteBuffer view : payload.views()) {
@@ -290,13 +294,13 @@ public final class TestClient implements AutoCloseable {
   }
 
   public Reply readVector(HostPort server, BlockRead... ranges) {
-    ByteBuffer header = VectorReadCodec.encode(new VectorRead(List.of(ranges)));
+    ByteBuffer header = VectorReadCodec.REQUEST.encode(new VectorRead(List.of(ranges)));
     return call(server, Lane.BULK, MessageKind.BLOCK_READV, RpcClient.Outgoing.of(header));
   }
 
   public KeepAlive.Reply keepAlive() {
-    ByteBuffer header = KeepAliveCodec.encode(new KeepAlive(session));
-    return KeepAliveCodec.decodeReply(callLeader(MessageKind.KEEP_ALIVE, header));
+    ByteBuffer header = KeepAliveCodec.REQUEST.encode(new KeepAlive(session));
+    return KeepAliveCodec.REPLY.decode(callLeader(MessageKind.KEEP_ALIVE, header));
   }
 
   /** Unlinks, and says that this session holds nothing open; the outcome of the unlink. */
@@ -308,7 +312,7 @@ public final class TestClient implements AutoCloseable {
   }
 
   public void abandon(HostPort server, BlockId block) {
-    ByteBuffer header = BlockCodec.encodeAbandon(new BlockAbandon(session, block));
+    ByteBuffer header = BlockCodec.ABANDON.encode(new BlockAbandon(session, block));
     call(server, Lane.BULK, MessageKind.BLOCK_ABANDON, RpcClient.Outgoing.of(header));
   }
 }

@@ -52,8 +52,8 @@ class ThreeServersLockTest {
 
   private AwaitLock.Verdict ask() {
     AwaitLock wish = new AwaitLock(waiting, 1, file, lock(FileLock.Mode.EXCLUSIVE));
-    return LockCodec.decodeVerdict(
-        waiter.callLeader(MessageKind.AWAIT_LOCK, LockCodec.encodeAwait(wish)));
+    return LockCodec.VERDICT.decode(
+        waiter.callLeader(MessageKind.AWAIT_LOCK, LockCodec.AWAIT.encode(wish)));
   }
 
   /** As a client waits: asks again at the end of each period. */
@@ -103,7 +103,7 @@ class ThreeServersLockTest {
     CompletableFuture<AwaitLock.Verdict> verdict = CompletableFuture.supplyAsync(this::ask);
     WithdrawLock withdraw = new WithdrawLock(waiting, 1);
     while (!verdict.isDone()) { // the first may overtake what it withdraws
-      holder.callLeader(MessageKind.WITHDRAW_LOCK, LockCodec.encodeWithdraw(withdraw));
+      holder.callLeader(MessageKind.WITHDRAW_LOCK, LockCodec.WITHDRAW.encode(withdraw));
     }
     assertThat(verdict.join()).isEqualTo(AwaitLock.Verdict.WAITING);
   }

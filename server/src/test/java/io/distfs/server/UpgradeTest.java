@@ -60,9 +60,12 @@ class UpgradeTest {
     try {
       Path socket = cluster.data(server).resolve("admin");
       return Optional.of(
-          UpgradeCodec.decodePlan(
+          UpgradeCodec.PLAN.decode(
               AdminCall.ask(
-                  socket, MessageKind.UPGRADE, UpgradeCodec.encode(UpgradeRequest.NOW), SOON)));
+                  socket,
+                  MessageKind.UPGRADE,
+                  UpgradeCodec.REQUEST.encode(UpgradeRequest.NOW),
+                  SOON)));
     } catch (NotLeaderException _) {
       return Optional.empty();
     } catch (FsException e) {

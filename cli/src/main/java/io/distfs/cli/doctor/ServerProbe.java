@@ -65,7 +65,7 @@ final class ServerProbe implements AutoCloseable {
     state.local().keyed().forEach(member -> vouchedFor.add(member.key()));
     try {
       long sent = System.currentTimeMillis();
-      long clock = rpc.ask(server, MonitoringRpcs.BASIC_VITALS, Empty.MESSAGE, LIMIT).clockMillis();
+      long clock = rpc.ask(server, MonitoringRpcs.VITALS, Empty.MESSAGE, LIMIT).clockMillis();
       long received = Math.max(sent, System.currentTimeMillis());
       return new Result(state, clock - Math.clamp(clock, sent, received));
     } catch (FsException e) {

@@ -57,7 +57,7 @@ public final class MountServices {
       MemorySegment value = arena.allocate(WireLimits.XATTR_VALUE_BYTES_MAX);
       long length = LibC.LGETXATTR.tryCall(path, name, value, value.byteSize());
       require(length, path);
-      return AnswerCodec.decode(
+      return AnswerCodec.MESSAGE.decode(
           ByteBuffer.wrap(value.asSlice(0, length).toArray(ValueLayout.JAVA_BYTE)));
     }
   }

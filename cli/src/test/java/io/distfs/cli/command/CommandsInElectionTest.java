@@ -117,7 +117,7 @@ final class CommandsInElectionTest {
             case 2 -> throw new FsException(Errno.EAGAIN, "not all servers respond");
             default -> server.then(server.leading(next, 0));
           }
-          return UpgradeCodec.encodePlan(new LevelPlan(next, 1));
+          return UpgradeCodec.PLAN.encode(new LevelPlan(next, 1));
         });
 
     assertSucceeds("upgrade --now", "All 3 servers run 0.4.0, and all its features are enabled");
@@ -127,7 +127,8 @@ final class CommandsInElectionTest {
   void upgradeNamesTheVersionAfterAnElection() {
     server.then(server.healthy(), server.leaderless(), server.healthy());
     server.respond(
-        MessageKind.UPGRADE, () -> UpgradeCodec.encodePlan(new LevelPlan(ScriptedServer.LEVEL, 0)));
+        MessageKind.UPGRADE,
+        () -> UpgradeCodec.PLAN.encode(new LevelPlan(ScriptedServer.LEVEL, 0)));
 
     assertSucceeds("upgrade --now", "All 3 servers run 0.4.0,");
   }
@@ -163,7 +164,7 @@ final class CommandsInElectionTest {
     failFirst(
         MessageKind.MAINTAIN,
         List.of(Errno.EHOSTDOWN, Errno.EAGAIN),
-        () -> MaintenanceCodec.encodeProgress(JobProgress.done("finished")));
+        () -> MaintenanceCodec.PROGRESS.encode(JobProgress.done("finished")));
 
     assertSucceeds(command + " --wait", "finished");
   }

@@ -68,11 +68,10 @@ final class ScriptedServer implements AutoCloseable {
     map = new ClusterMap(new ClusterId(new UUID(1, 2)), 1, Timestamp.EPOCH, 3, servers);
     socketPath = directory.resolve("admin");
     now = leaderless();
-    respond(
-        MessageKind.CLUSTER,
-        () -> ClusterCodec.encodeState(advance(), ClusterCodec.encodeQuestion()));
+    respond(MessageKind.CLUSTER, () -> ClusterCodec.STATE.encode(advance()));
     respond(MessageKind.HEALTH, () -> healthOf(now));
-    respond(MessageKind.ACTIVITIES, () -> MaintenanceCodec.encodeStatus(MaintenanceStatus.UNKNOWN));
+    respond(
+        MessageKind.ACTIVITIES, () -> MaintenanceCodec.STATUS.encode(MaintenanceStatus.UNKNOWN));
     Map<MessageKind, RequestHandler> handlers = new EnumMap<>(MessageKind.class);
     Stream.of(MessageKind.values())
         .forEach(
@@ -102,7 +101,7 @@ final class ScriptedServer implements AutoCloseable {
   }
 
   static ByteBuffer healthOf(ClusterState state) {
-    return SummaryCodec.encode(ClusterSummary.of(state, List.of()), SummaryCodec.encodeRequest());
+    return SummaryCodec.SUMMARY.encode(ClusterSummary.of(state, List.of()));
   }
 
   /** Adds states to the script. */

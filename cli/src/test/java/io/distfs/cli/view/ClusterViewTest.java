@@ -205,10 +205,7 @@ final class ClusterViewTest {
                 List.of(
                     new ServerObservation(ONE, "a", true, List.of()),
                     new ServerObservation(TWO, "b\033", false, List.of())));
-    ClusterView view =
-        new ClusterView(
-            ClusterCodec.decodeState(
-                ClusterCodec.encodeState(state, ClusterCodec.encodeQuestion())));
+    ClusterView view = new ClusterView(ClusterCodec.STATE.decode(ClusterCodec.STATE.encode(state)));
 
     assertThat(view.statusText()).contains("1 alive of 2", "degraded (critical)");
     assertThat(view.serversText())

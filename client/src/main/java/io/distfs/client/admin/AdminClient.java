@@ -207,7 +207,7 @@ public final class AdminClient implements AutoCloseable {
    * @throws FsException EHOSTDOWN if there is no leader
    */
   public OptionalLong mark() {
-    return askLeader(MonitoringRpcs.VERIFY_MARK, Empty.MESSAGE);
+    return OptionalLong.of(askLeader(MonitoringRpcs.VERIFY_MARK, new VerifyQuestion.Mark()));
   }
 
   /**

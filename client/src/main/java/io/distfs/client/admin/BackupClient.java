@@ -117,12 +117,15 @@ public final class BackupClient implements BackupStore, AutoCloseable {
 
   @Override
   public Set<String> directories() {
-    return ObjectCodec.decodePage(send(new ObjectRequest.ListClusters()).header()).sizes().keySet();
+    return ObjectCodec.PAGE
+        .decode(send(new ObjectRequest.ListClusters()).header())
+        .sizes()
+        .keySet();
   }
 
   @Override
   public ObjectRequest.Page list(ObjectRequest.ListObjects request) {
-    return ObjectCodec.decodePage(send(request).header());
+    return ObjectCodec.PAGE.decode(send(request).header());
   }
 
   @Override
@@ -133,7 +136,7 @@ public final class BackupClient implements BackupStore, AutoCloseable {
   @Override
   public Content read(String name, int objectBytes, int from, int to) {
     AdminCall.Response response = send(new ObjectRequest.Read(name, key, objectBytes, from, to));
-    var content = new Content(ObjectCodec.decodeFinding(response.header()), response.payload());
+    var content = new Content(ObjectCodec.FINDING.decode(response.header()), response.payload());
     if (content.isWithheld()) {
       onNotice.accept(Printable.of(content.bytes()));
     }
@@ -150,7 +153,7 @@ public final class BackupClient implements BackupStore, AutoCloseable {
   }
 
   private AdminCall.Response send(ObjectRequest request, ByteBuffer payload) {
-    ByteBuffer header = ObjectCodec.encodeRequest(new ObjectRequest.Addressed(id, index, request));
+    ByteBuffer header = ObjectCodec.REQUEST.encode(new ObjectRequest.Addressed(id, index, request));
     AdminCall.Response response =
         outlast(
             outageMax,

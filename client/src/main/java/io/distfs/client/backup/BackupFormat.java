@@ -53,12 +53,12 @@ final class BackupFormat {
   static ByteBuffer encodeUnflushed(List<AwaitedMount> mounts) {
     WireWriter out = new WireWriter();
     out.u8(VERSION);
-    out.raw(LeaseCodec.encodeUnflushed(mounts));
+    out.raw(LeaseCodec.UNFLUSHED.encode(mounts));
     return out.toBuffer();
   }
 
   static List<AwaitedMount> decodeUnflushed(ByteBuffer bytes) {
-    return LeaseCodec.decodeUnflushed(afterVersion(bytes));
+    return LeaseCodec.UNFLUSHED.decode(afterVersion(bytes));
   }
 
   static ByteBuffer encodeTree(List<Item> items) {

@@ -158,14 +158,14 @@ public final class RpcServerCalls implements ServerCalls {
     var call = rpc.call(to, Lane.BULK, MessageKind.BLOCK_PIECE, outgoing(piece, data), deadline);
     return uplink.measure(
         piece.length(),
-        decoded(call, BlockCodec::decodePieceReply),
+        decoded(call, BlockCodec.PIECE_REPLY::decode),
         reply -> reply.failed().isEmpty());
   }
 
   @Override
   public CompletableFuture<List<BlockPiece.Reply>> sendBatch(
       HostPort to, BlockBatch batch, Payload data, Duration deadline) {
-    var message = new RpcClient.Outgoing(BlockCodec.encodeBatch(batch), data);
+    var message = new RpcClient.Outgoing(BlockCodec.BATCH.encode(batch), data);
     var call = rpc.call(to, Lane.BULK, MessageKind.BLOCK_BATCH, message, deadline);
     return uplink.measure(
         batch.bytes(),
@@ -238,7 +238,7 @@ public final class RpcServerCalls implements ServerCalls {
 
   private static RpcClient.Outgoing outgoing(BlockPiece piece, Payload data) {
     return new RpcClient.Outgoing(
-        BlockCodec.encodePiece(piece), data, new Flow(piece.block().value(), 0));
+        BlockCodec.PIECE.encode(piece), data, new Flow(piece.block().value(), 0));
   }
 
   private <R> CompletableFuture<R> command(

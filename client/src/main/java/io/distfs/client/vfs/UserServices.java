@@ -55,7 +55,7 @@ final class UserServices {
           case TRASH -> trash(inode, numbers.getFirst(), numbers.getLast(), user);
           case RESTORE, EMPTY -> throw new FsException(Errno.ENODATA, call + " can only be set");
         };
-    ByteBuffer encoded = AnswerCodec.encode(answer);
+    ByteBuffer encoded = AnswerCodec.MESSAGE.encode(answer);
     byte[] value = new byte[encoded.remaining()];
     encoded.get(value);
     return ByteString.wrap(value);

@@ -37,7 +37,7 @@ class RpcServerCallsTest {
         HostPort to, Lane lane, MessageKind kind, Outgoing message, Duration deadline) {
       assertThat(kind).isEqualTo(MessageKind.CLUSTER);
       return CompletableFuture.completedFuture(
-          new Reply(ClusterCodec.encodeState(state, message.header()), Payload.empty()));
+          new Reply(ClusterCodec.STATE.encode(state), Payload.empty()));
     }
 
     @Override

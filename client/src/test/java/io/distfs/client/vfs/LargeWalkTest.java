@@ -102,7 +102,7 @@ class LargeWalkTest {
               new Answer.Maps(get.inodes().stream().map(LargeWalkTest::map).toList());
           default -> new Answer.Refused(Errno.EINVAL);
         };
-    return AnswerCodec.decode(AnswerCodec.encode(answer));
+    return AnswerCodec.MESSAGE.decode(AnswerCodec.MESSAGE.encode(answer));
   }
 
   private static Answer.Listing listing(InodeId directory, long cookie) {

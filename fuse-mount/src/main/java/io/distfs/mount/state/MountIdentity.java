@@ -57,7 +57,7 @@ public record MountIdentity(
             });
     out.flag(scope != null);
     if (scope != null) {
-      ScopeCodec.write(out, scope);
+      ScopeCodec.SCOPE.write(out, scope);
     }
   }
 
@@ -71,7 +71,7 @@ public record MountIdentity(
         new Protocol(in.i32(), in.i64(), in.i32()),
         in.flag("read-only key"),
         readFixed(in),
-        in.flag("scoped key") ? ScopeCodec.read(in) : null);
+        in.flag("scoped key") ? ScopeCodec.SCOPE.read(in) : null);
   }
 
   private static Map<String, String> readFixed(WireReader in) {

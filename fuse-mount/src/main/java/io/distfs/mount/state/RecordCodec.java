@@ -164,7 +164,7 @@ final class RecordCodec {
     out.i64(end.inode().value());
     out.i64(end.id());
     out.u8(end.locks().size());
-    end.locks().forEach(lock -> LockCodec.write(out, lock));
+    end.locks().forEach(lock -> LockCodec.LOCK.write(out, lock));
   }
 
   private static void write(WireWriter out, ByteString bytes) {
@@ -236,6 +236,6 @@ final class RecordCodec {
     return new DelegationChange.Return(
         inode(in),
         in.i64(),
-        IntStream.range(0, in.u8()).mapToObj(_ -> LockCodec.read(in)).toList());
+        IntStream.range(0, in.u8()).mapToObj(_ -> LockCodec.LOCK.read(in)).toList());
   }
 }

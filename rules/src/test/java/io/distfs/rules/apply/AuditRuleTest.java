@@ -63,7 +63,7 @@ final class AuditRuleTest {
 
   private AdminAnswer.Audit page(long after) {
     AdminAnswer.Audit page = AuditReader.page(store, after, fs.now());
-    assertThat(AdminCodec.encodeAnswer(page).remaining()).isLessThan(HEADER_BYTES_MAX);
+    assertThat(AdminCodec.ANSWER.encode(page).remaining()).isLessThan(HEADER_BYTES_MAX);
     return page;
   }
 

@@ -48,7 +48,7 @@ public final class LogTap {
     FILES.put(store, file);
     try (DataOutputStream out = new DataOutputStream(Files.newOutputStream(file))) {
       WireWriter writer = new WireWriter();
-      io.distfs.shared.wire.ClusterMapCodec.write(writer, map);
+      io.distfs.shared.wire.ClusterMapCodec.MAP.write(writer, map);
       out.writeInt(level);
       writeSized(out, writer.toBuffer());
     } catch (IOException e) {

@@ -49,7 +49,7 @@ final class SliceVector {
   }
 
   SliceResponder.Response respond(SliceResponder.Response stored) {
-    List<VectorRead.Part> found = VectorReadCodec.decodeReply(stored.header()).parts();
+    List<VectorRead.Part> found = VectorReadCodec.REPLY.decode(stored.header()).parts();
     List<PermittedRead.Bytes> bytes = new ArrayList<>();
     int offset = 0;
     for (VectorRead.Part part : found) {
@@ -71,7 +71,7 @@ final class SliceVector {
               : found.get(index));
     }
     return new SliceResponder.Response(
-        VectorReadCodec.encodeReply(new VectorRead.Reply(parts)), views);
+        VectorReadCodec.REPLY.encode(new VectorRead.Reply(parts)), views);
   }
 
   private VectorRead.Part cut(

@@ -84,8 +84,8 @@ public record TicketGate(Tickets tickets, Denials denials) {
   private static SliceResponder.Response respond(
       PermittedRead read, SliceResponder.Response stored) {
     var bytes =
-        new PermittedRead.Bytes(BlockCodec.decodeReadReply(stored.header()), stored.views());
+        new PermittedRead.Bytes(BlockCodec.READ_REPLY.decode(stored.header()), stored.views());
     PermittedRead.Bytes cut = read.respond(bytes, () -> read.decode(bytes));
-    return new SliceResponder.Response(BlockCodec.encodeReadReply(cut.header()), cut.views());
+    return new SliceResponder.Response(BlockCodec.READ_REPLY.encode(cut.header()), cut.views());
   }
 }

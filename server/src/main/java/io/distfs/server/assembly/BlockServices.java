@@ -112,12 +112,12 @@ final class BlockServices {
     routes.handleRaw(
         MessageKind.BLOCK_PIECE,
         grants.uploads(
-            header -> List.of(BlockCodec.decodePiece(header).block()), transfers::piece));
+            header -> List.of(BlockCodec.PIECE.decode(header).block()), transfers::piece));
     routes.handleRaw(
         MessageKind.BLOCK_BATCH,
         grants.uploads(
             header ->
-                BlockCodec.decodeBatch(header).blocks().stream().map(BlockPiece::block).toList(),
+                BlockCodec.BATCH.decode(header).blocks().stream().map(BlockPiece::block).toList(),
             transfers::batch));
     routes.handle(BlockRpcs.BLOCK_READ, tickets.single(transfers::read));
     routes.handle(BlockRpcs.BLOCK_READV, tickets.vector(transfers::readVector));

@@ -187,12 +187,13 @@ final class UpkeepServices {
             server,
             MessageKind.BLOCK_BUILD,
             new RpcClient.Outgoing(
-                RepackCodec.encodeBuild(order), Payload.of(order.inline().asBuffer())),
+                RepackCodec.order(order.inline()).encode(order),
+                Payload.of(order.inline().asBuffer())),
             BUILD_LIMIT)
         .thenApply(
             reply -> {
               compactedBytes.add(order.length());
-              return RepackCodec.decodeBuilt(reply);
+              return RepackCodec.BUILT.decode(reply);
             });
   }
 

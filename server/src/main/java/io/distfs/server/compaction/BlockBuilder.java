@@ -42,7 +42,7 @@ public record BlockBuilder(ReplicaReader replicas, DiskArray store) {
   /** Serves {@code BLOCK_BUILD}; blocks. */
   public Reply serve(ByteBuffer header, byte[] inline) {
     return Reply.of(
-        RepackCodec.encodeBuilt(build(RepackCodec.decodeBuild(header, ByteString.wrap(inline)))));
+        RepackCodec.BUILT.encode(build(RepackCodec.order(ByteString.wrap(inline)).decode(header))));
   }
 
   private BlockBuild.Built build(BlockBuild order) {

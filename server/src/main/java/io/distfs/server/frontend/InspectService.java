@@ -85,10 +85,10 @@ public final class InspectService {
   private ByteBuffer respond(InspectRequest request, MetaStore.Snapshot snapshot) {
     FileInspection files = new FileInspection(snapshot, locks);
     return switch (request) {
-      case InspectRequest.Sessions page -> InspectCodec.encodeSessions(sessions(snapshot, page));
+      case InspectRequest.Sessions page -> InspectCodec.SESSIONS.encode(sessions(snapshot, page));
       case InspectRequest.LockedFiles page ->
-          InspectCodec.encodeLocks(files.lockedFiles(page.after()));
-      case InspectRequest.OneFile file -> InspectCodec.encodeFile(files.file(file, leases));
+          InspectCodec.LOCKS.encode(files.lockedFiles(page.after()));
+      case InspectRequest.OneFile file -> InspectCodec.FILE.encode(files.file(file, leases));
       case InspectRequest.RecallDelegation recall -> {
         Optional.ofNullable(DelegationRow.of(snapshot, recall.inode()))
             .ifPresent(delegations::recall);

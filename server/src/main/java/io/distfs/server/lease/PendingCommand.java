@@ -150,7 +150,7 @@ final class PendingCommand implements Waiter {
         completion.applied(asLogged(), admission, bringsLeases ? outcome.result() : null);
     LeasedOutcome whole =
         new LeasedOutcome(granted.generation(), granted.leases(), awaited(outcome), outcome);
-    responder.reply(LeaseCodec.encodeOutcome(whole), Payload.empty());
+    responder.reply(LeaseCodec.OUTCOME.encode(whole), Payload.empty());
   }
 
   /**

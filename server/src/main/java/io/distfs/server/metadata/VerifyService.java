@@ -14,7 +14,6 @@ import io.distfs.shared.route.Call;
 import io.distfs.shared.transport.MonitoringRpcs;
 import java.time.Duration;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -94,9 +93,9 @@ public final class VerifyService {
   }
 
   /** At once, so that concurrent commands share the mark. */
-  private OptionalLong hurried(long index) {
+  private long hurried(long index) {
     var _ = state.checks().at(index);
-    return OptionalLong.of(index);
+    return index;
   }
 
   /** On the leader: marks an entry if the last mark is a day old. */

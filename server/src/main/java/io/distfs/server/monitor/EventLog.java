@@ -69,7 +69,7 @@ final class EventLog {
 
   private static long digestOf(List<ClusterEvent> events) {
     CRC32C checksum = new CRC32C();
-    checksum.update(EventCodec.encode(events));
+    checksum.update(EventCodec.EVENTS.encode(events));
     return checksum.getValue();
   }
 }

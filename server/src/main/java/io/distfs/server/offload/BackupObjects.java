@@ -20,7 +20,7 @@ import java.util.Objects;
 public record BackupObjects(StoreContext context) {
   /** Serves a request from the admin socket. */
   public Reply serve(ByteBuffer header, byte[] payload) {
-    ObjectRequest.Addressed addressed = ObjectCodec.decodeRequest(header);
+    ObjectRequest.Addressed addressed = ObjectCodec.REQUEST.decode(header);
     if (context.cluster().facts(StateFacts::appliedIndex) < addressed.index()) {
       throw new FsException(Errno.EAGAIN, "the server on this machine lags behind the leader");
     }
@@ -28,10 +28,10 @@ public record BackupObjects(StoreContext context) {
     return switch (addressed.request()) {
       case ObjectRequest.Read read -> {
         BackupObjectReader.Found found = reader.read(read, this::ownKey);
-        yield new Reply(ObjectCodec.encodeFinding(found.finding()), Payload.of(found.bytes()));
+        yield new Reply(ObjectCodec.FINDING.encode(found.finding()), Payload.of(found.bytes()));
       }
-      case ObjectRequest.ListObjects list -> Reply.of(ObjectCodec.encodePage(reader.list(list)));
-      case ObjectRequest.ListClusters _ -> Reply.of(ObjectCodec.encodePage(reader.clusters()));
+      case ObjectRequest.ListObjects list -> Reply.of(ObjectCodec.PAGE.encode(reader.list(list)));
+      case ObjectRequest.ListClusters _ -> Reply.of(ObjectCodec.PAGE.encode(reader.clusters()));
       case ObjectRequest.Write(String name) -> {
         write(addressed.store(), name, ByteBuffer.wrap(payload));
         yield Reply.of(ByteBuffer.allocate(0));

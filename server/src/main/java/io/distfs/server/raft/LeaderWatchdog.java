@@ -8,6 +8,7 @@ import io.distfs.shared.transport.NotLeaderException;
 import io.distfs.shared.transport.Payload;
 import io.distfs.shared.transport.RpcClient;
 import io.distfs.shared.wire.ClusterCodec;
+import io.distfs.shared.wire.Empty;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
@@ -116,7 +117,8 @@ public final class LeaderWatchdog implements Runnable {
         // Servers of every version discard the payload of this request.
         RpcClient.Outgoing padded =
             new RpcClient.Outgoing(
-                ClusterCodec.encodeQuestion(), Payload.of(ByteBuffer.allocate(PROBE_BYTES)));
+                ClusterCodec.REQUEST.encode(Empty.MESSAGE),
+                Payload.of(ByteBuffer.allocate(PROBE_BYTES)));
         last =
             rpc.call(address, Lane.CONTROL, MessageKind.CLUSTER, padded, PROBE_LIMIT)
                 .thenAccept(reply -> reply.payload().close());

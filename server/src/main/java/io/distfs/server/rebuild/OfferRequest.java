@@ -5,12 +5,10 @@ import io.distfs.server.raft.Reseeding;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.Rpc;
-import io.distfs.shared.wire.Decoding;
+import io.distfs.shared.wire.Codecs;
+import io.distfs.shared.wire.FieldIo;
 import io.distfs.shared.wire.IdCodec;
 import io.distfs.shared.wire.WireCodec;
-import io.distfs.shared.wire.WireReader;
-import io.distfs.shared.wire.WireWriter;
-import java.nio.ByteBuffer;
 
 /**
  * An {@code OFFER_SNAPSHOT} request: {@code server u16 | needs a commit u8}. The response is the
@@ -23,28 +21,12 @@ record OfferRequest(ServerId server, boolean needsCommit) {
   static final Rpc<OfferRequest, Long> RPC =
       new Rpc<>(
           MessageKind.OFFER_SNAPSHOT,
-          new WireCodec<>(OfferRequest::encode, OfferRequest::decode),
-          new WireCodec<>(OfferRequest::encodeResponse, OfferRequest::decodeResponse));
+          WireCodec.of("snapshot request", OfferRequest::describe),
+          WireCodec.of("snapshot offer", Codecs.I64));
 
-  ByteBuffer encode() {
-    WireWriter writer = new WireWriter();
-    IdCodec.write(writer, server);
-    writer.flag(needsCommit);
-    return writer.toBuffer();
-  }
-
-  static OfferRequest decode(ByteBuffer bytes) {
-    return Decoding.decode(
-        "snapshot request",
-        bytes,
-        reader -> new OfferRequest(IdCodec.readServer(reader), reader.flag("needs a commit")));
-  }
-
-  static ByteBuffer encodeResponse(long reader) {
-    return Decoding.encode(reader, WireWriter::i64);
-  }
-
-  static long decodeResponse(ByteBuffer bytes) {
-    return Decoding.decode("snapshot offer", bytes, WireReader::i64);
+  private static OfferRequest describe(FieldIo<OfferRequest> io) {
+    return new OfferRequest(
+        io.field(IdCodec.SERVER, OfferRequest::server),
+        io.flag("needs a commit", OfferRequest::needsCommit));
   }
 }

@@ -121,7 +121,7 @@ public final class BlockService {
     Payload payload = request.payload();
     boolean handedOn = false;
     try {
-      BlockPiece piece = BlockCodec.decodePiece(request.header());
+      BlockPiece piece = BlockCodec.PIECE.decode(request.header());
       requireFits(piece, payload.bytes());
       boolean last = piece.offset() + payload.bytes() == piece.length();
       IncomingBlock block =
@@ -162,7 +162,7 @@ public final class BlockService {
   public void batch(Request request, Responder responder) {
     askedNanos = nanoClock.getAsLong();
     try (Payload payload = request.payload()) {
-      batch(BlockCodec.decodeBatch(request.header()), payload, responder);
+      batch(BlockCodec.BATCH.decode(request.header()), payload, responder);
     }
   }
 

@@ -52,7 +52,7 @@ final class Downstream {
     }
     RpcClient.Outgoing message =
         new RpcClient.Outgoing(
-            BlockCodec.encodePiece(piece.along(rest)), payload.retain(), flow(piece));
+            BlockCodec.PIECE.encode(piece.along(rest)), payload.retain(), flow(piece));
     Duration limit = limit();
     if (last) {
       var _ =
@@ -60,7 +60,7 @@ final class Downstream {
               .thenApply(
                   answer -> {
                     answer.payload().close();
-                    return BlockCodec.decodePieceReply(answer.header());
+                    return BlockCodec.PIECE_REPLY.decode(answer.header());
                   })
               .whenComplete(this::finish);
     } else {
@@ -81,7 +81,7 @@ final class Downstream {
         new BlockBatch(batch.blocks().stream().map(block -> block.along(rest)).toList());
     var message =
         new RpcClient.Outgoing(
-            BlockCodec.encodeBatch(onward), payload.retain(), flow(batch.blocks().getFirst()));
+            BlockCodec.BATCH.encode(onward), payload.retain(), flow(batch.blocks().getFirst()));
     return rpc.call(next, Lane.BULK, MessageKind.BLOCK_BATCH, message, limit())
         .thenApply(
             answer -> {

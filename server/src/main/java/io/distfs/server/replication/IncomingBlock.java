@@ -73,7 +73,7 @@ final class IncomingBlock {
     CompletableFuture<BlockPiece.Reply> result = finish(piece, payload, behind, nowNanos);
     responder.reportProgressWhile(() -> !behind.isDone());
     return result.thenAccept(
-        reply -> responder.reply(BlockCodec.encodePieceReply(reply), Payload.empty()));
+        reply -> responder.reply(BlockCodec.PIECE_REPLY.encode(reply), Payload.empty()));
   }
 
   /** Takes the last piece, and joins this server's result with that of the rest of the chain. */

@@ -45,7 +45,7 @@ public record MoveWorker(
   }
 
   private Reply storeShard(ByteBuffer header, byte[] bytes) {
-    BlockInfo shard = MoveCodec.decodeRow(header);
+    BlockInfo shard = MoveCodec.ROW.decode(header);
     if (!(shard.location() instanceof Location.Shard) || bytes.length != shard.length()) {
       throw new FsException(
           Errno.EINVAL, "block " + shard.block() + " is no shard of " + bytes.length + " bytes");
@@ -108,7 +108,8 @@ public record MoveWorker(
     List<CompletableFuture<ByteBuffer>> writes = new ArrayList<>();
     for (BlockInfo shard : stripe.shards()) {
       var request =
-          new RpcClient.Outgoing(MoveCodec.encodeRow(shard), Payload.of(shards.get(writes.size())));
+          new RpcClient.Outgoing(
+              MoveCodec.ROW.encode(shard), Payload.of(shards.get(writes.size())));
       writes.add(
           orders.call(shard.servers().getFirst(), MessageKind.SHARD_WRITE, request, SHARD_LIMIT));
     }

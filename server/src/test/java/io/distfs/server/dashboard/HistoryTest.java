@@ -58,25 +58,24 @@ class HistoryTest {
 
     assertThat(
             HistoryCodec.json(
-                HistoryCodec.decode(HistoryCodec.encodeWithLatency(history.samples()))))
+                HistoryCodec.SAMPLES.decode(HistoryCodec.SAMPLES.encode(history.samples()))))
         .containsEntry("commitMicros", List.of(2_000L))
         .containsEntry("logFsyncMicros", List.of(-1L));
-    assertThat(HistoryCodec.decode(HistoryCodec.encode(history.samples())).getFirst().latency())
-        .isEqualTo(History.Latency.UNKNOWN);
   }
 
   @Test
   void wireFormatIsStable() {
     List<History.Sample> samples =
-        List.of(new History.Sample(1, new Traffic(2, 3, 4), 5, -1, History.Latency.UNKNOWN));
+        List.of(new History.Sample(1, new Traffic(2, 3, 4), 5, -1, new History.Latency(6, 7)));
     ByteBuffer golden =
         ByteBuffer.wrap(
             HexFormat.of()
                 .parseHex(
                     "0100"
                         + "010000000000000002000000000000000300000000000000"
-                        + "04000000000000000500000000000000ffffffffffffffff"));
-    assertThat(HistoryCodec.encode(samples)).isEqualTo(golden);
-    assertThat(HistoryCodec.decode(golden)).isEqualTo(samples);
+                        + "04000000000000000500000000000000ffffffffffffffff"
+                        + "06000000000000000700000000000000"));
+    assertThat(HistoryCodec.SAMPLES.encode(samples)).isEqualTo(golden);
+    assertThat(HistoryCodec.SAMPLES.decode(golden)).isEqualTo(samples);
   }
 }

@@ -61,7 +61,7 @@ class KeyInquiryTest {
       return state == null || kind != MessageKind.CLUSTER
           ? CompletableFuture.failedFuture(new FsException(Errno.EHOSTDOWN, to + " is down"))
           : CompletableFuture.completedFuture(
-              new Reply(ClusterCodec.encodeState(state, message.header()), Payload.empty()));
+              new Reply(ClusterCodec.STATE.encode(state), Payload.empty()));
     }
 
     @Override

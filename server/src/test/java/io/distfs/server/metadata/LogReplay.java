@@ -47,7 +47,7 @@ final class LogReplay {
 
   LogReplay(int level, ByteBuffer map) {
     Genesis.format(
-        store, ClusterMapCodec.read(new WireReader("cluster map", map.duplicate())), level);
+        store, ClusterMapCodec.MAP.read(new WireReader("cluster map", map.duplicate())), level);
     namespace = new Namespace(store);
   }
 

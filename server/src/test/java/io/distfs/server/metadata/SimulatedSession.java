@@ -55,8 +55,8 @@ public final class SimulatedSession {
   }
 
   public LeasedKeepAlive.Reply keepAlive(LeasedKeepAlive request) {
-    return LeaseCodec.decodeKept(
-        call(MessageKind.LEASED_KEEP_ALIVE, LeaseCodec.encodeKeepAlive(request)));
+    return LeaseCodec.KEEP_ALIVE_REPLY.decode(
+        call(MessageKind.LEASED_KEEP_ALIVE, LeaseCodec.KEEP_ALIVE.encode(request)));
   }
 
   public InodeId grantInode() {

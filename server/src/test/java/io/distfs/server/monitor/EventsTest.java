@@ -251,8 +251,8 @@ class EventsTest {
                         + "010068"
                         + "07005741524e494e47"
                         + "01006d"));
-    assertThat(EventCodec.encode(events)).isEqualTo(golden);
-    assertThat(EventCodec.decode(golden)).isEqualTo(events);
+    assertThat(EventCodec.EVENTS.encode(events)).isEqualTo(golden);
+    assertThat(EventCodec.EVENTS.decode(golden)).isEqualTo(events);
 
     Path file =
         Files.writeString(

@@ -25,6 +25,7 @@ import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.Payload;
 import io.distfs.shared.transport.Reply;
 import io.distfs.shared.transport.RpcClient;
+import io.distfs.shared.wire.Empty;
 import io.distfs.shared.wire.HealthCodec;
 import io.distfs.shared.wire.SummaryCodec;
 import java.nio.ByteBuffer;
@@ -84,8 +85,8 @@ final class HealthMonitorTest {
       }
       ByteBuffer header =
           switch (kind) {
-            case VITALS -> HealthCodec.encodeVitals(VITALS);
-            case HEALTH -> HealthCodec.encodeReport(new HealthReport(List.of()));
+            case VITALS -> HealthCodec.VITALS.encode(VITALS);
+            case HEALTH -> HealthCodec.REPORT.encode(new HealthReport(List.of()));
             default -> throw new AssertionError(kind);
           };
       return CompletableFuture.completedFuture(new Reply(header, Payload.empty()));
@@ -129,8 +130,9 @@ final class HealthMonitorTest {
 
   /** As a client receives it. */
   private ClusterSummary summary() {
-    ByteBuffer response = SummaryCodec.encode(monitor.summary(), SummaryCodec.encodeRequest());
-    return SummaryCodec.decode(response);
+    ByteBuffer response =
+        SummaryCodec.encode(monitor.summary(), SummaryCodec.REQUEST.encode(Empty.MESSAGE));
+    return SummaryCodec.SUMMARY.decode(response);
   }
 
   private static List<String> messages(HealthReport health, HealthCode code) {
@@ -236,7 +238,7 @@ final class HealthMonitorTest {
     reported = Set.of(ONE, TWO);
     ClusterSummary summary = monitor.summary();
 
-    assertThat(HealthCodec.decodeReport(SummaryCodec.encode(summary, ByteBuffer.allocate(0))))
+    assertThat(HealthCodec.REPORT.decode(SummaryCodec.encode(summary, ByteBuffer.allocate(0))))
         .isEqualTo(summary.health());
   }
 }

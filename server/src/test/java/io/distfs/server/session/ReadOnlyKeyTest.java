@@ -178,20 +178,21 @@ final class ReadOnlyKeyTest {
   void claimedDentryTimeoutIsCapped() {
     var _ = reader.keepAlive();
     var query = new LeasedQuery(reader.id, Generation.NONE, new Query.GetAttributes(file));
-    var _ = reader.call(MessageKind.LEASED_QUERY, LeaseCodec.encodeQuery(query));
+    var _ = reader.call(MessageKind.LEASED_QUERY, LeaseCodec.QUERY.encode(query));
     var unlinked =
         leader.send(
             writable,
             MessageKind.MUTATE,
             CommandCodec.encode(new Command(writer.id, 3, 3, UNLINK)));
     var recalls =
-        RecallCodec.decodeRecalls(
+        RecallCodec.RECALLS.decode(
             reader.call(
-                MessageKind.AWAIT_RECALL, RecallCodec.encodeAwait(new AwaitRecall(reader.id))));
+                MessageKind.AWAIT_RECALL, RecallCodec.AWAIT.encode(new AwaitRecall(reader.id))));
     var done = new Recalled.Done(recalls.recalls().getFirst().number(), Integer.MAX_VALUE);
     var _ =
         reader.call(
-            MessageKind.RECALLED, RecallCodec.encodeDone(new Recalled(reader.id, List.of(done))));
+            MessageKind.RECALLED,
+            RecallCodec.RECALLED.encode(new Recalled(reader.id, List.of(done))));
     assertThat(unlinked).isNotDone();
 
     pass(3, () -> {});
@@ -266,7 +267,7 @@ final class ReadOnlyKeyTest {
     return leader.send(
         from,
         MessageKind.AWAIT_LOCK,
-        LockCodec.encodeAwait(new AwaitLock(session.id, number, file, lock)));
+        LockCodec.AWAIT.encode(new AwaitLock(session.id, number, file, lock)));
   }
 
   private Errno lock(SimulatedSession by, FileLock.Mode mode, long start, long end) {
@@ -275,7 +276,8 @@ final class ReadOnlyKeyTest {
   }
 
   private CompletableFuture<ByteBuffer> query(Sender from) {
-    return leader.send(from, MessageKind.QUERY, QueryCodec.encode(new Query.StatFilesystem()));
+    return leader.send(
+        from, MessageKind.QUERY, QueryCodec.MESSAGE.encode(new Query.StatFilesystem()));
   }
 
   /** All at once, so that none is in the state when the next arrives. */

@@ -50,7 +50,7 @@ final class RecentOrphansTest {
     assertThat(page.inodes())
         .isEqualTo(List.copyOf(orphans.subMap(after, false, page.upTo(), true).values()));
     var reply = new KeepAlive.Reply(0, 0, 0, 1, page);
-    assertThat(KeepAliveCodec.decodeReply(KeepAliveCodec.encodeReply(reply))).isEqualTo(reply);
+    assertThat(KeepAliveCodec.REPLY.decode(KeepAliveCodec.REPLY.encode(reply))).isEqualTo(reply);
     return page;
   }
 

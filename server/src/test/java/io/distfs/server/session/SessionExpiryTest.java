@@ -42,7 +42,8 @@ class SessionExpiryTest {
       assertThat(leader.facts().staleSessions()).containsOnlyKeys(writer.id, bystander.id);
 
       var response =
-          leader.send(key, MessageKind.QUERY, QueryCodec.encode(new Query.GetAttributes(file)));
+          leader.send(
+              key, MessageKind.QUERY, QueryCodec.MESSAGE.encode(new Query.GetAttributes(file)));
       leader.commit();
 
       assertThat(response).isCompleted();

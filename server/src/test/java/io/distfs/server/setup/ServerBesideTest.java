@@ -49,7 +49,7 @@ final class ServerBesideTest {
         Map.of(
             MessageKind.CLUSTER,
             (request, responder) ->
-                responder.reply(ClusterCodec.encodeState(state, request.header()), Payload.empty()),
+                responder.reply(ClusterCodec.STATE.encode(state), Payload.empty()),
             MessageKind.ADMIN,
             (_, responder) -> responder.fail(failure, "no leader"));
     Identity identity = Identity.server(map.cluster(), id);

@@ -104,7 +104,7 @@ final class GatewayTest {
         new BlockRows(
             rig.context.raft(),
             rig.context.state(),
-            (_, _, _, _) -> CompletableFuture.completedFuture(MoveCodec.encodeRow(row))),
+            (_, _, _, _) -> CompletableFuture.completedFuture(MoveCodec.ROW.encode(row))),
         new ReplicaReader(
             self,
             _ -> null,

@@ -105,9 +105,9 @@ final class MigratorTest {
     if (kind != MessageKind.BLOCK_MOVE) {
       return CompletableFuture.completedFuture(ByteBuffer.allocate(0));
     }
-    BlockMove move = MoveCodec.decodeOrder(request.header());
+    BlockMove move = MoveCodec.ORDER.decode(request.header());
     return CompletableFuture.completedFuture(
-        MoveCodec.encodeRow(move.source().at(move.target(), List.of())));
+        MoveCodec.ROW.encode(move.source().at(move.target(), List.of())));
   }
 
   private Migrator newMigrator() {

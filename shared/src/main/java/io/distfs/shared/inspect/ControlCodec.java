@@ -1,10 +1,13 @@
 package io.distfs.shared.inspect;
 
-import io.distfs.shared.wire.Decoding;
-import io.distfs.shared.wire.IdCodec;
+import static io.distfs.shared.wire.Codecs.byName;
+import static io.distfs.shared.wire.IdCodec.INODE;
+
+import io.distfs.shared.inspect.LoadSample.Row;
+import io.distfs.shared.wire.Codec;
+import io.distfs.shared.wire.FieldIo;
 import io.distfs.shared.wire.LockCodec;
-import io.distfs.shared.wire.WireReader;
-import io.distfs.shared.wire.WireWriter;
+import io.distfs.shared.wire.WireCodec;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -12,94 +15,66 @@ import java.util.List;
 
 /** The messages on a mount's control socket. Stateless. */
 public final class ControlCodec {
+  /** Longer text is cut off. */
+  public static final WireCodec<String> TEXT =
+      new WireCodec<>(
+          ControlCodec::encodeText, bytes -> StandardCharsets.UTF_8.decode(bytes).toString());
+
+  public static final WireCodec<MountCalls> CALLS = WireCodec.of("calls", ControlCodec::calls);
+  public static final WireCodec<Duration> INTERVAL =
+      WireCodec.of("interval", ControlCodec::interval);
+  public static final WireCodec<LoadSample> SAMPLE = WireCodec.of("load", ControlCodec::sample);
+
   /** Half of what a frame's header holds. */
   private static final int TEXT_BYTES_MAX = 1 << 20;
 
   private ControlCodec() {}
 
-  /** Longer text is cut off. */
-  public static ByteBuffer encodeText(String text) {
+  private static ByteBuffer encodeText(String text) {
     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
     return ByteBuffer.wrap(bytes, 0, Math.min(bytes.length, TEXT_BYTES_MAX));
   }
 
-  public static String decodeText(ByteBuffer bytes) {
-    return StandardCharsets.UTF_8.decode(bytes).toString();
+  private static MountCalls calls(FieldIo<MountCalls> io) {
+    Codec<List<SlowCall>> calls = Fields.list(ControlCodec::call);
+    return new MountCalls(
+        io.field(calls, MountCalls::waiting), io.field(calls, MountCalls::recent));
   }
 
-  public static ByteBuffer encodeCalls(MountCalls calls) {
-    WireWriter out = new WireWriter();
-    Fields.writeList(out, calls.waiting(), ControlCodec::writeCall);
-    Fields.writeList(out, calls.recent(), ControlCodec::writeCall);
-    return out.toBuffer();
-  }
-
-  public static MountCalls decodeCalls(ByteBuffer bytes) {
-    return Decoding.decode(
-        "calls",
-        bytes,
-        in ->
-            new MountCalls(
-                Fields.readList(in, ControlCodec::readCall),
-                Fields.readList(in, ControlCodec::readCall)));
-  }
-
-  private static void writeCall(WireWriter out, SlowCall call) {
-    out.text("op", call.op());
-    out.i32(call.caller().pid());
-    out.text("command", call.caller().command());
-    IdCodec.write(out, call.inode());
-    out.u63("millis", call.millis());
-    out.text("reason", call.reason().name());
-    Fields.writeOptional(out, call.lock(), LockCodec::write);
-    Fields.writeOptional(out, call.leaseHolder(), Fields::writeHolder);
-  }
-
-  private static SlowCall readCall(WireReader in) {
+  private static SlowCall call(FieldIo<SlowCall> io) {
     return new SlowCall(
-        in.text("op"),
-        new Caller(in.i32(), in.text("command")),
-        IdCodec.readInode(in),
-        in.u63("millis"),
-        Fields.readConstant(in, WaitReason.class),
-        Fields.readOptional(in, LockCodec::readHeld),
-        Fields.readOptional(in, Fields::readHolder));
+        io.text("op", SlowCall::op),
+        io.field(ControlCodec::caller, SlowCall::caller),
+        io.field(INODE, SlowCall::inode),
+        io.u63("millis", SlowCall::millis),
+        io.field(byName(WaitReason.class), SlowCall::reason),
+        io.optional("lock", LockCodec.HELD, SlowCall::lock),
+        io.optional("lease holder", Fields.HOLDER, SlowCall::leaseHolder));
   }
 
-  public static ByteBuffer encodeInterval(Duration interval) {
-    return Decoding.encode(Math.toIntExact(interval.toMillis()), WireWriter::i32);
+  private static Caller caller(FieldIo<Caller> io) {
+    return new Caller(io.i32(Caller::pid), io.text("command", Caller::command));
   }
 
-  public static Duration decodeInterval(ByteBuffer bytes) {
+  private static Duration interval(FieldIo<Duration> io) {
     int limit = (int) LoadSample.INTERVAL_MAX.toMillis();
-    return Decoding.decode("interval", bytes, in -> Duration.ofMillis(in.u31("millis", limit)));
+    return Duration.ofMillis(
+        io.u31("millis", limit, interval -> Math.toIntExact(interval.toMillis())));
   }
 
-  public static ByteBuffer encodeSample(LoadSample sample) {
-    WireWriter out = new WireWriter();
-    for (List<LoadSample.Row> rows :
-        List.of(sample.operations(), sample.processes(), sample.files())) {
-      Fields.writeList(out, rows, ControlCodec::writeRow);
-    }
-    return out.toBuffer();
+  private static LoadSample sample(FieldIo<LoadSample> io) {
+    Codec<List<Row>> rows = Fields.list(ControlCodec::row);
+    return new LoadSample(
+        io.field(rows, LoadSample::operations),
+        io.field(rows, LoadSample::processes),
+        io.field(rows, LoadSample::files));
   }
 
-  public static LoadSample decodeSample(ByteBuffer bytes) {
-    return Decoding.decode(
-        "load", bytes, in -> new LoadSample(readRows(in), readRows(in), readRows(in)));
-  }
-
-  private static void writeRow(WireWriter out, LoadSample.Row row) {
-    out.i64(row.id());
-    out.text("name", row.name());
-    Fields.writeTraffic(out, row.traffic());
-    out.u63("nanos", row.nanos());
-  }
-
-  private static List<LoadSample.Row> readRows(WireReader reader) {
-    return Fields.readList(
-        reader,
-        in ->
-            new LoadSample.Row(in.i64(), in.text("name"), Fields.readTraffic(in), in.u63("nanos")));
+  private static Row row(FieldIo<Row> io) {
+    return new Row(
+        io.i64(Row::id),
+        io.text("name", Row::name),
+        io.field(Fields.TRAFFIC, Row::traffic),
+        io.u63("nanos", Row::nanos));
   }
 }

@@ -1,214 +1,123 @@
 package io.distfs.shared.inspect;
 
+import static io.distfs.shared.wire.BytesCodec.NAME;
+import static io.distfs.shared.wire.Codecs.byName;
+import static io.distfs.shared.wire.IdCodec.INODE;
+import static io.distfs.shared.wire.IdCodec.SESSION;
+
 import io.distfs.shared.id.SessionId;
-import io.distfs.shared.wire.BytesCodec;
-import io.distfs.shared.wire.Decoding;
-import io.distfs.shared.wire.IdCodec;
+import io.distfs.shared.inspect.FileState.Layout;
+import io.distfs.shared.inspect.InspectRequest.LockedFiles;
+import io.distfs.shared.inspect.InspectRequest.OneFile;
+import io.distfs.shared.inspect.InspectRequest.RecallDelegation;
+import io.distfs.shared.inspect.InspectRequest.Sessions;
+import io.distfs.shared.wire.Codec;
+import io.distfs.shared.wire.FieldIo;
 import io.distfs.shared.wire.LockCodec;
 import io.distfs.shared.wire.ScopeCodec;
-import io.distfs.shared.wire.WireReader;
-import io.distfs.shared.wire.WireWriter;
-import java.nio.ByteBuffer;
+import io.distfs.shared.wire.Union;
+import io.distfs.shared.wire.WireCodec;
 import java.util.List;
 import java.util.Optional;
 
 /** The messages of kinds INSPECT, MOUNT_REPORT, SERVER_LOAD and EVICT. Stateless. */
 public final class InspectCodec {
-  private static final int SESSIONS = 1;
-  private static final int LOCKED_FILES = 2;
-  private static final int ONE_FILE = 3;
-  private static final int RECALL_DELEGATION = 4;
-  private static final int SESSIONS_WITH_SCOPES = 5;
+  private static final Union<InspectRequest> REQUESTS =
+      Union.of("inspect request", InspectRequest.class)
+          .add(1, Sessions.class, listSessions(false))
+          .add(2, LockedFiles.class, io -> new LockedFiles(io.u63("after", LockedFiles::after)))
+          .add(3, OneFile.class, InspectCodec::oneFile)
+          .add(4, RecallDelegation.class, InspectCodec::recallDelegation)
+          .addIf(5, Sessions.class, Sessions::withScopes, listSessions(true))
+          .build();
+
+  public static final WireCodec<InspectRequest> REQUEST = WireCodec.of("inspect request", REQUESTS);
+  public static final WireCodec<List<SessionInfo>> SESSIONS =
+      WireCodec.of("sessions", InspectCodec::sessions);
+  public static final WireCodec<List<FileLocks>> LOCKS =
+      WireCodec.of("locks", Fields.list(InspectCodec::locks));
+  public static final WireCodec<FileState> FILE = WireCodec.of("file state", InspectCodec::file);
+  public static final WireCodec<MountReport> REPORT =
+      WireCodec.of("mount report", InspectCodec::report);
+  public static final WireCodec<SessionId> EVICTION = WireCodec.of("eviction", SESSION);
+  public static final WireCodec<Traffic> LOAD = WireCodec.of("server load", Fields.TRAFFIC);
+
+  /** The response to MOUNT_REPORT and to EVICT. */
+  public static final WireCodec<Optional<Holder>> HOLDER =
+      WireCodec.of("holder", InspectCodec::holder);
 
   private InspectCodec() {}
 
-  public static ByteBuffer encodeRequest(InspectRequest request) {
-    WireWriter out = new WireWriter();
-    switch (request) {
-      case InspectRequest.Sessions sessions -> {
-        out.u8(sessions.withScopes() ? SESSIONS_WITH_SCOPES : SESSIONS);
-        out.u63("after", sessions.after().value());
-      }
-      case InspectRequest.LockedFiles files -> {
-        out.u8(LOCKED_FILES);
-        out.u63("after", files.after());
-      }
-      case InspectRequest.RecallDelegation recall -> {
-        out.u8(RECALL_DELEGATION);
-        IdCodec.write(out, recall.inode());
-      }
-      case InspectRequest.OneFile file -> {
-        out.u8(ONE_FILE);
-        IdCodec.write(out, file.base());
-        Fields.writeList(out, file.names(), BytesCodec::write);
-      }
-    }
-    return out.toBuffer();
+  private static Codec<Sessions> listSessions(boolean withScopes) {
+    return io ->
+        new Sessions(new SessionId(io.u63("after", page -> page.after().value())), withScopes);
   }
 
-  public static InspectRequest decodeRequest(ByteBuffer bytes) {
-    return Decoding.decode("inspect request", bytes, InspectCodec::readRequest);
+  private static OneFile oneFile(FieldIo<OneFile> io) {
+    return new OneFile(io.field(INODE, OneFile::base), io.field(Fields.list(NAME), OneFile::names));
   }
 
-  private static InspectRequest readRequest(WireReader in) {
-    int tag = in.u8();
-    return switch (tag) {
-      case SESSIONS, SESSIONS_WITH_SCOPES ->
-          new InspectRequest.Sessions(new SessionId(in.u63("after")), tag == SESSIONS_WITH_SCOPES);
-      case LOCKED_FILES -> new InspectRequest.LockedFiles(in.u63("after"));
-      case RECALL_DELEGATION -> new InspectRequest.RecallDelegation(IdCodec.readInode(in));
-      case ONE_FILE ->
-          new InspectRequest.OneFile(
-              IdCodec.readInode(in), Fields.readList(in, BytesCodec::readName));
-      default -> throw in.unknown("inspect request", tag);
-    };
+  private static RecallDelegation recallDelegation(FieldIo<RecallDelegation> io) {
+    return new RecallDelegation(io.field(INODE, RecallDelegation::inode));
   }
 
-  public static ByteBuffer encodeSessions(List<SessionInfo> page) {
-    WireWriter out = new WireWriter();
-    Fields.writeList(out, page, InspectCodec::writeSession);
-    if (page.stream().anyMatch(session -> session.scope() != null)) {
-      page.forEach(session -> Fields.writeOptional(out, session.scope(), ScopeCodec::write));
-    }
-    return out.toBuffer();
+  /** The scopes follow the list, and only if a session has one. */
+  private static List<SessionInfo> sessions(FieldIo<List<SessionInfo>> io) {
+    List<SessionInfo> page = io.include(Fields.list(InspectCodec::session));
+    return io.hasMore(all -> all.stream().anyMatch(session -> session.scope() != null))
+        ? io.extendEach(page, InspectCodec::withScope)
+        : page;
   }
 
-  static List<SessionInfo> decodeSessions(ByteBuffer bytes) {
-    return Decoding.decode("sessions", bytes, InspectCodec::readSessions);
-  }
-
-  private static List<SessionInfo> readSessions(WireReader in) {
-    List<SessionInfo> page = Fields.readList(in, InspectCodec::readSession);
-    if (in.remaining() > 0) {
-      page.replaceAll(session -> session.with(Fields.readOptional(in, ScopeCodec::readInfo)));
-    }
-    return page;
-  }
-
-  private static void writeSession(WireWriter out, SessionInfo session) {
-    Fields.writeHolder(out, session.holder());
-    out.text("state", session.state().name());
-    out.u63("last seen", session.lastSeenMillis());
-    out.u63("locks", session.locks());
-    Fields.writeOptional(out, session.report(), InspectCodec::writeReport);
-    Fields.writeTraffic(out, session.perSecond());
-  }
-
-  private static SessionInfo readSession(WireReader in) {
+  private static SessionInfo session(FieldIo<SessionInfo> io) {
     return new SessionInfo(
-        Fields.readHolder(in),
-        Fields.readConstant(in, SessionInfo.State.class),
-        in.u63("last seen"),
-        in.u63("locks"),
-        Fields.readOptional(in, InspectCodec::readReport),
-        Fields.readTraffic(in));
+        io.field(Fields.HOLDER, SessionInfo::holder),
+        io.field(byName(SessionInfo.State.class), SessionInfo::state),
+        io.u63("last seen", SessionInfo::lastSeenMillis),
+        io.u63("locks", SessionInfo::locks),
+        io.optional("report", InspectCodec::report, SessionInfo::report),
+        io.field(Fields.TRAFFIC, SessionInfo::perSecond));
   }
 
-  public static ByteBuffer encodeLocks(List<FileLocks> page) {
-    return Decoding.encode(
-        page, (out, list) -> Fields.writeList(out, list, InspectCodec::writeLocks));
+  private static SessionInfo withScope(FieldIo<SessionInfo> io, SessionInfo session) {
+    return session.with(io.optional("scope", ScopeCodec.INFO, SessionInfo::scope));
   }
 
-  static List<FileLocks> decodeLocks(ByteBuffer bytes) {
-    return Decoding.decode("locks", bytes, in -> Fields.readList(in, InspectCodec::readLocks));
-  }
-
-  private static void writeLocks(WireWriter out, FileLocks file) {
-    IdCodec.write(out, file.inode());
-    Fields.writeBytes(out, file.path());
-    Fields.writeList(out, file.granted(), LockCodec::write);
-    Fields.writeList(out, file.waiting(), LockCodec::write);
-    SessionId delegate = file.delegate();
-    out.flag(delegate != null);
-    if (delegate != null) {
-      IdCodec.write(out, delegate);
-    }
-  }
-
-  private static FileLocks readLocks(WireReader in) {
+  private static FileLocks locks(FieldIo<FileLocks> io) {
     return new FileLocks(
-        IdCodec.readInode(in),
-        Fields.readBytes(in),
-        Fields.readList(in, LockCodec::readHeld),
-        Fields.readList(in, LockCodec::readHeld),
-        in.flag("delegated") ? IdCodec.readSession(in) : null);
+        io.field(INODE, FileLocks::inode),
+        io.field(Fields.BYTES, FileLocks::path),
+        io.field(Fields.list(LockCodec.HELD), FileLocks::granted),
+        io.field(Fields.list(LockCodec.HELD), FileLocks::waiting),
+        io.optional("delegated", SESSION, FileLocks::delegate));
   }
 
-  public static ByteBuffer encodeFile(FileState file) {
-    WireWriter out = new WireWriter();
-    writeLocks(out, file.locks());
-    Fields.writeList(out, file.leases(), IdCodec::write);
-    out.flag(file.changesHands());
-    out.u63("extents", file.layout().extents());
-    out.u63("bytes", file.layout().bytes());
-    out.u63("blocks", file.layout().underReplicatedBlocks());
-    return out.toBuffer();
+  private static FileState file(FieldIo<FileState> io) {
+    return new FileState(
+        io.field(InspectCodec::locks, FileState::locks),
+        io.field(Fields.list(SESSION), FileState::leases),
+        io.flag("changes hands", FileState::changesHands),
+        io.field(InspectCodec::layout, FileState::layout));
   }
 
-  static FileState decodeFile(ByteBuffer bytes) {
-    return Decoding.decode(
-        "file state",
-        bytes,
-        in ->
-            new FileState(
-                readLocks(in),
-                Fields.readList(in, IdCodec::readSession),
-                in.flag("changes hands"),
-                new FileState.Layout(in.u63("extents"), in.u63("bytes"), in.u63("blocks"))));
+  private static Layout layout(FieldIo<Layout> io) {
+    return new Layout(
+        io.u63("extents", Layout::extents),
+        io.u63("bytes", Layout::bytes),
+        io.u63("blocks", Layout::underReplicatedBlocks));
   }
 
-  public static ByteBuffer encodeReport(MountReport report) {
-    return Decoding.encode(report, InspectCodec::writeReport);
-  }
-
-  public static MountReport decodeReport(ByteBuffer bytes) {
-    return Decoding.decode("mount report", bytes, InspectCodec::readReport);
-  }
-
-  private static void writeReport(WireWriter out, MountReport report) {
-    IdCodec.write(out, report.session());
-    out.text("version", report.version());
-    Fields.writeTraffic(out, report.traffic());
-    out.u63("open files", report.openFiles());
-    out.u63("dirty bytes", report.dirtyBytes());
-    out.u63("lost changes", report.lostChanges());
-  }
-
-  private static MountReport readReport(WireReader in) {
+  private static MountReport report(FieldIo<MountReport> io) {
     return new MountReport(
-        IdCodec.readSession(in),
-        in.text("version"),
-        Fields.readTraffic(in),
-        in.u63("open files"),
-        in.u63("dirty bytes"),
-        in.u63("lost changes"));
+        io.field(SESSION, MountReport::session),
+        io.text("version", MountReport::version),
+        io.field(Fields.TRAFFIC, MountReport::traffic),
+        io.u63("open files", MountReport::openFiles),
+        io.u63("dirty bytes", MountReport::dirtyBytes),
+        io.u63("lost changes", MountReport::lostChanges));
   }
 
-  /** The response to MOUNT_REPORT and to EVICT. */
-  public static ByteBuffer encodeHolder(Optional<Holder> holder) {
-    WireWriter out = new WireWriter();
-    Fields.writeOptional(out, holder.orElse(null), Fields::writeHolder);
-    return out.toBuffer();
-  }
-
-  public static Optional<Holder> decodeHolder(ByteBuffer bytes) {
-    return Decoding.decode(
-        "holder", bytes, in -> Optional.ofNullable(Fields.readOptional(in, Fields::readHolder)));
-  }
-
-  public static ByteBuffer encodeEviction(SessionId session) {
-    return Decoding.encode(session, IdCodec::write);
-  }
-
-  public static SessionId decodeEviction(ByteBuffer bytes) {
-    return Decoding.decode("eviction", bytes, IdCodec::readSession);
-  }
-
-  public static ByteBuffer encodeLoad(Traffic totals) {
-    return Decoding.encode(totals, Fields::writeTraffic);
-  }
-
-  public static Traffic decodeLoad(ByteBuffer bytes) {
-    return Decoding.decode("server load", bytes, Fields::readTraffic);
+  private static Optional<Holder> holder(FieldIo<Optional<Holder>> io) {
+    return Optional.ofNullable(io.optional("holder", Fields.HOLDER, holder -> holder.orElse(null)));
   }
 }

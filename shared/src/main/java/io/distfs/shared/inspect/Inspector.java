@@ -29,7 +29,8 @@ public final class Inspector {
   public List<SessionInfo> mounts() {
     List<SessionInfo> all = new ArrayList<>();
     SessionId after = SessionId.SYSTEM;
-    while (all.addAll(InspectCodec.decodeSessions(ask(new InspectRequest.Sessions(after, true))))) {
+    while (all.addAll(
+        InspectCodec.SESSIONS.decode(ask(new InspectRequest.Sessions(after, true))))) {
       after = all.getLast().holder().session();
     }
     return all;
@@ -41,7 +42,7 @@ public final class Inspector {
     long after = 0;
     long count = 0;
     while (count < limit) {
-      List<FileLocks> page = InspectCodec.decodeLocks(ask(new InspectRequest.LockedFiles(after)));
+      List<FileLocks> page = InspectCodec.LOCKS.decode(ask(new InspectRequest.LockedFiles(after)));
       if (!files.addAll(page)) {
         break;
       }
@@ -76,7 +77,7 @@ public final class Inspector {
   /** The file that names lead to; null if the leader knows none, as before its creation is sent. */
   public @Nullable FileState file(InodeId base, List<FileName> names) {
     try {
-      return InspectCodec.decodeFile(ask(new InspectRequest.OneFile(base, names)));
+      return InspectCodec.FILE.decode(ask(new InspectRequest.OneFile(base, names)));
     } catch (FsException e) {
       if (e.errno() != Errno.ENOENT) {
         throw e;

@@ -23,7 +23,7 @@ import io.distfs.shared.wire.Empty;
 import io.distfs.shared.wire.MaintenanceCodec;
 import io.distfs.shared.wire.MemberCodec;
 import io.distfs.shared.wire.ServerRequestCodec;
-import io.distfs.shared.wire.StoreCodec;
+import io.distfs.shared.wire.StoreRequestCodec;
 import io.distfs.shared.wire.UpgradeCodec;
 import io.distfs.shared.wire.WireCodec;
 import java.nio.charset.StandardCharsets;
@@ -34,68 +34,41 @@ import java.util.Optional;
 public final class AdminRpcs {
 
   public static final Rpc<AdminRequest, AdminAnswer> ADMIN =
-      new Rpc<>(
-          MessageKind.ADMIN,
-          new WireCodec<>(AdminCodec::encode, AdminCodec::decode),
-          new WireCodec<>(AdminCodec::encodeAnswer, AdminCodec::decodeAnswer));
+      new Rpc<>(MessageKind.ADMIN, AdminCodec.REQUEST, AdminCodec.ANSWER);
 
   public static final Rpc<Mutation.AdmitServer, ServerId> ADMIT =
-      new Rpc<>(
-          MessageKind.ADMIT,
-          new WireCodec<>(MemberCodec::encode, MemberCodec::decode),
-          new WireCodec<>(MemberCodec::encodeNumber, MemberCodec::decodeNumber));
+      new Rpc<>(MessageKind.ADMIT, MemberCodec.ADMIT, MemberCodec.NUMBER);
 
   public static final Rpc<UpgradeRequest, LevelPlan> UPGRADE =
-      new Rpc<>(
-          MessageKind.UPGRADE,
-          new WireCodec<>(UpgradeCodec::encode, UpgradeCodec::decode),
-          new WireCodec<>(UpgradeCodec::encodePlan, UpgradeCodec::decodePlan));
+      new Rpc<>(MessageKind.UPGRADE, UpgradeCodec.REQUEST, UpgradeCodec.PLAN);
 
   /** Responds with the session while it exists. */
   public static final Rpc<SessionId, Optional<Holder>> EVICT =
-      new Rpc<>(
-          MessageKind.EVICT,
-          new WireCodec<>(InspectCodec::encodeEviction, InspectCodec::decodeEviction),
-          new WireCodec<>(InspectCodec::encodeHolder, InspectCodec::decodeHolder));
+      new Rpc<>(MessageKind.EVICT, InspectCodec.EVICTION, InspectCodec.HOLDER);
 
   public static final Rpc<JobRequest, JobProgress> MAINTAIN =
-      new Rpc<>(
-          MessageKind.MAINTAIN,
-          new WireCodec<>(MaintenanceCodec::encodeRequest, MaintenanceCodec::decodeRequest),
-          new WireCodec<>(MaintenanceCodec::encodeProgress, MaintenanceCodec::decodeProgress));
+      new Rpc<>(MessageKind.MAINTAIN, MaintenanceCodec.JOB_REQUEST, MaintenanceCodec.PROGRESS);
 
   public static final Rpc<DiskRequest, JobProgress> DISK_ADMIN =
-      new Rpc<>(
-          MessageKind.DISK_ADMIN,
-          new WireCodec<>(MaintenanceCodec::encodeDiskRequest, MaintenanceCodec::decodeDiskRequest),
-          new WireCodec<>(MaintenanceCodec::encodeProgress, MaintenanceCodec::decodeProgress));
+      new Rpc<>(MessageKind.DISK_ADMIN, MaintenanceCodec.DISK_REQUEST, MaintenanceCodec.PROGRESS);
 
   public static final Rpc<StoreRequest.Numbered, JobProgress> STORE_ADMIN =
-      new Rpc<>(
-          MessageKind.STORE_ADMIN,
-          new WireCodec<>(StoreCodec::encodeRequest, StoreCodec::decodeRequest),
-          new WireCodec<>(MaintenanceCodec::encodeProgress, MaintenanceCodec::decodeProgress));
+      new Rpc<>(MessageKind.STORE_ADMIN, StoreRequestCodec.REQUEST, MaintenanceCodec.PROGRESS);
 
   /** Only {@link ServerRequest.EstimateDrain} gets an estimate. */
   public static final Rpc<ServerRequest, Optional<ServerRequest.DrainEstimate>> SERVER_ADMIN =
       new Rpc<>(
           MessageKind.SERVER_ADMIN,
-          new WireCodec<>(ServerRequestCodec::encode, ServerRequestCodec::decode),
-          WireCodec.optional(
-              ServerRequestCodec::encodeEstimate, ServerRequestCodec::decodeEstimate));
+          ServerRequestCodec.REQUEST,
+          ServerRequestCodec.ESTIMATE.optional());
 
   /** Commits a change or, without one, responds with the state. */
   public static final Rpc<Optional<StoreChange.OfBackups>, Optional<BackupState>> BACKUP_STATE =
       new Rpc<>(
-          MessageKind.BACKUP_STATE,
-          WireCodec.optional(BackupCodec::encodeChange, BackupCodec::decodeChange),
-          WireCodec.optional(BackupCodec::encodeState, BackupCodec::decodeState));
+          MessageKind.BACKUP_STATE, BackupCodec.CHANGE.optional(), BackupCodec.STATE.optional());
 
   public static final Rpc<Empty, List<BackupNote>> BACKUP_NOTES =
-      new Rpc<>(
-          MessageKind.BACKUP_NOTES,
-          WireCodec.EMPTY,
-          new WireCodec<>(BackupCodec::encodeNotes, BackupCodec::decodeNotes));
+      new Rpc<>(MessageKind.BACKUP_NOTES, WireCodec.EMPTY, BackupCodec.NOTES);
 
   /** Responds with the name of the checkpoint's directory. */
   public static final Rpc<Empty, String> BACKUP =

@@ -24,77 +24,40 @@ import io.distfs.shared.wire.WireCodec;
 public final class BlockRpcs {
 
   public static final Rpc<BlockRead, BlockRead.Reply> BLOCK_READ =
-      new Rpc<>(
-          MessageKind.BLOCK_READ,
-          new WireCodec<>(BlockCodec::encodeRead, BlockCodec::decodeRead),
-          new WireCodec<>(BlockCodec::encodeReadReply, BlockCodec::decodeReadReply));
+      new Rpc<>(MessageKind.BLOCK_READ, BlockCodec.READ, BlockCodec.READ_REPLY);
 
   public static final Rpc<VectorRead, VectorRead.Reply> BLOCK_READV =
-      new Rpc<>(
-          MessageKind.BLOCK_READV,
-          new WireCodec<>(VectorReadCodec::encode, VectorReadCodec::decode),
-          new WireCodec<>(VectorReadCodec::encodeReply, VectorReadCodec::decodeReply));
+      new Rpc<>(MessageKind.BLOCK_READV, VectorReadCodec.REQUEST, VectorReadCodec.REPLY);
 
   public static final Rpc<BlockRead, BlockRead.Reply> BLOCK_SALVAGE =
-      new Rpc<>(
-          MessageKind.BLOCK_SALVAGE,
-          new WireCodec<>(BlockCodec::encodeRead, BlockCodec::decodeRead),
-          new WireCodec<>(BlockCodec::encodeReadReply, BlockCodec::decodeReadReply));
+      new Rpc<>(MessageKind.BLOCK_SALVAGE, BlockCodec.READ, BlockCodec.READ_REPLY);
 
   public static final Rpc<BlockLocate, BlockLocate.Reply> BLOCK_LOCATE =
-      new Rpc<>(
-          MessageKind.BLOCK_LOCATE,
-          new WireCodec<>(BlockCodec::encodeLocate, BlockCodec::decodeLocate),
-          new WireCodec<>(BlockCodec::encodeLocateReply, BlockCodec::decodeLocateReply));
+      new Rpc<>(MessageKind.BLOCK_LOCATE, BlockCodec.LOCATE, BlockCodec.LOCATE_REPLY);
 
   public static final Rpc<BlockAbandon, Empty> BLOCK_ABANDON =
-      new Rpc<>(
-          MessageKind.BLOCK_ABANDON,
-          new WireCodec<>(BlockCodec::encodeAbandon, BlockCodec::decodeAbandon),
-          WireCodec.EMPTY);
+      new Rpc<>(MessageKind.BLOCK_ABANDON, BlockCodec.ABANDON, WireCodec.EMPTY);
 
   public static final Rpc<BlockCopy, Empty> BLOCK_COPY =
-      new Rpc<>(
-          MessageKind.BLOCK_COPY,
-          new WireCodec<>(CopyCodec::encode, CopyCodec::decode),
-          WireCodec.EMPTY);
+      new Rpc<>(MessageKind.BLOCK_COPY, CopyCodec.ORDER, WireCodec.EMPTY);
 
   public static final Rpc<LostCopies, Empty> COPIES_LOST =
-      new Rpc<>(
-          MessageKind.COPIES_LOST,
-          new WireCodec<>(CopyCodec::encode, CopyCodec::decodeLost),
-          WireCodec.EMPTY);
+      new Rpc<>(MessageKind.COPIES_LOST, CopyCodec.LOST, WireCodec.EMPTY);
 
   public static final Rpc<LostCopies, Empty> STRAY_REPLICAS =
-      new Rpc<>(
-          MessageKind.STRAY_REPLICAS,
-          new WireCodec<>(CopyCodec::encode, CopyCodec::decodeLost),
-          WireCodec.EMPTY);
+      new Rpc<>(MessageKind.STRAY_REPLICAS, CopyCodec.LOST, WireCodec.EMPTY);
 
   public static final Rpc<HealingChange.MoveUploads, Empty> UPLOADS_MOVED =
-      new Rpc<>(
-          MessageKind.UPLOADS_MOVED,
-          new WireCodec<>(CopyCodec::encodeUploads, CopyCodec::decodeUploads),
-          WireCodec.EMPTY);
+      new Rpc<>(MessageKind.UPLOADS_MOVED, CopyCodec.UPLOADS, WireCodec.EMPTY);
 
   public static final Rpc<BlockMove, BlockInfo> BLOCK_MOVE =
-      new Rpc<>(
-          MessageKind.BLOCK_MOVE,
-          new WireCodec<>(MoveCodec::encodeOrder, MoveCodec::decodeOrder),
-          new WireCodec<>(MoveCodec::encodeRow, MoveCodec::decodeRow));
+      new Rpc<>(MessageKind.BLOCK_MOVE, MoveCodec.ORDER, MoveCodec.ROW);
 
   public static final Rpc<BlockId, BlockInfo> BLOCK_ROW =
-      new Rpc<>(
-          MessageKind.BLOCK_ROW,
-          new WireCodec<>(MoveCodec::encodeId, MoveCodec::decodeId),
-          new WireCodec<>(MoveCodec::encodeRow, MoveCodec::decodeRow));
+      new Rpc<>(MessageKind.BLOCK_ROW, MoveCodec.ID, MoveCodec.ROW);
 
   public static final Rpc<ScrubRequest, ScrubReport> SCRUB =
-      new Rpc<>(
-          MessageKind.SCRUB,
-          new WireCodec<>(MaintenanceCodec::encodeScrub, MaintenanceCodec::decodeScrub),
-          new WireCodec<>(
-              MaintenanceCodec::encodeScrubReport, MaintenanceCodec::decodeScrubReport));
+      new Rpc<>(MessageKind.SCRUB, MaintenanceCodec.SCRUB, MaintenanceCodec.SCRUB_REPORT);
 
   private BlockRpcs() {}
 }

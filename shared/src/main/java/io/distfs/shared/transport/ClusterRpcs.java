@@ -11,41 +11,26 @@ import io.distfs.shared.wire.ClusterCodec;
 import io.distfs.shared.wire.Empty;
 import io.distfs.shared.wire.EndorsementCodec;
 import io.distfs.shared.wire.EnrolCodec;
+import io.distfs.shared.wire.ReportCodec;
 import io.distfs.shared.wire.WireCodec;
 
 /** The requests about membership and keys. */
 public final class ClusterRpcs {
 
   public static final Rpc<Empty, ClusterState> CLUSTER =
-      new Rpc<>(
-          MessageKind.CLUSTER,
-          WireCodec.constant(ClusterCodec::encodeQuestion),
-          ClusterCodec::encodeState,
-          ClusterCodec::decodeState);
+      new Rpc<>(MessageKind.CLUSTER, ClusterCodec.REQUEST, ClusterCodec.STATE);
 
   public static final Rpc<ServerReport, ReportReply> SERVER_REPORT =
-      new Rpc<>(
-          MessageKind.SERVER_REPORT,
-          new WireCodec<>(ClusterCodec::encodeReport, ClusterCodec::decodeReport),
-          new WireCodec<>(ClusterCodec::encodeReportReply, ClusterCodec::decodeReportReply));
+      new Rpc<>(MessageKind.SERVER_REPORT, ReportCodec.REPORT, ReportCodec.REPLY);
 
   public static final Rpc<EnrolRequest, EnrolReply> ENROLL =
-      new Rpc<>(
-          MessageKind.ENROLL,
-          new WireCodec<>(EnrolCodec::encode, EnrolCodec::decode),
-          new WireCodec<>(EnrolCodec::encodeReply, EnrolCodec::decodeReply));
+      new Rpc<>(MessageKind.ENROLL, EnrolCodec.REQUEST, EnrolCodec.REPLY);
 
   public static final Rpc<ServerId, Endorsement> ENDORSE =
-      new Rpc<>(
-          MessageKind.ENDORSE,
-          new WireCodec<>(EndorsementCodec::encodeRequest, EndorsementCodec::decodeRequest),
-          new WireCodec<>(EndorsementCodec::encode, EndorsementCodec::decode));
+      new Rpc<>(MessageKind.ENDORSE, EndorsementCodec.REQUEST, EndorsementCodec.ENDORSEMENT);
 
   public static final Rpc<EndorsementCodec.Presentation, Empty> PRESENT_KEY =
-      new Rpc<>(
-          MessageKind.PRESENT_KEY,
-          new WireCodec<>(EndorsementCodec::encode, EndorsementCodec::decodePresentation),
-          WireCodec.EMPTY);
+      new Rpc<>(MessageKind.PRESENT_KEY, EndorsementCodec.PRESENTATION, WireCodec.EMPTY);
 
   private ClusterRpcs() {}
 }

@@ -31,88 +31,46 @@ import java.util.List;
 public final class MetadataRpcs {
 
   public static final Rpc<Command, Outcome> MUTATE =
-      new Rpc<>(
-          MessageKind.MUTATE,
-          new WireCodec<>(CommandCodec::encode, CommandCodec::decode),
-          new WireCodec<>(OutcomeCodec::encode, OutcomeCodec::decode));
+      new Rpc<>(MessageKind.MUTATE, CommandCodec.MESSAGE, OutcomeCodec.MESSAGE);
 
   public static final Rpc<Query, Answer> QUERY =
-      new Rpc<>(
-          MessageKind.QUERY,
-          new WireCodec<>(QueryCodec::encode, QueryCodec::decode),
-          new WireCodec<>(AnswerCodec::encode, AnswerCodec::decode));
+      new Rpc<>(MessageKind.QUERY, QueryCodec.MESSAGE, AnswerCodec.MESSAGE);
 
   public static final Rpc<KeepAlive, KeepAlive.Reply> KEEP_ALIVE =
-      new Rpc<>(
-          MessageKind.KEEP_ALIVE,
-          new WireCodec<>(KeepAliveCodec::encode, KeepAliveCodec::decode),
-          new WireCodec<>(KeepAliveCodec::encodeReply, KeepAliveCodec::decodeReply));
+      new Rpc<>(MessageKind.KEEP_ALIVE, KeepAliveCodec.REQUEST, KeepAliveCodec.REPLY);
 
   public static final Rpc<AwaitLock, AwaitLock.Verdict> AWAIT_LOCK =
-      new Rpc<>(
-          MessageKind.AWAIT_LOCK,
-          new WireCodec<>(LockCodec::encodeAwait, LockCodec::decodeAwait),
-          new WireCodec<>(LockCodec::encodeVerdict, LockCodec::decodeVerdict));
+      new Rpc<>(MessageKind.AWAIT_LOCK, LockCodec.AWAIT, LockCodec.VERDICT);
 
   public static final Rpc<WithdrawLock, Empty> WITHDRAW_LOCK =
-      new Rpc<>(
-          MessageKind.WITHDRAW_LOCK,
-          new WireCodec<>(LockCodec::encodeWithdraw, LockCodec::decodeWithdraw),
-          WireCodec.EMPTY);
+      new Rpc<>(MessageKind.WITHDRAW_LOCK, LockCodec.WITHDRAW, WireCodec.EMPTY);
 
   public static final Rpc<Command, LeasedOutcome> LEASED_MUTATE =
-      new Rpc<>(
-          MessageKind.LEASED_MUTATE,
-          new WireCodec<>(CommandCodec::encode, CommandCodec::decode),
-          new WireCodec<>(LeaseCodec::encodeOutcome, LeaseCodec::decodeOutcome));
+      new Rpc<>(MessageKind.LEASED_MUTATE, CommandCodec.MESSAGE, LeaseCodec.OUTCOME);
 
   public static final Rpc<LeasedQuery, LeasedQuery.Reply> LEASED_QUERY =
-      new Rpc<>(
-          MessageKind.LEASED_QUERY,
-          new WireCodec<>(LeaseCodec::encodeQuery, LeaseCodec::decodeQuery),
-          new WireCodec<>(LeaseCodec::encodeAnswer, LeaseCodec::decodeAnswer));
+      new Rpc<>(MessageKind.LEASED_QUERY, LeaseCodec.QUERY, LeaseCodec.ANSWER);
 
   public static final Rpc<LeasedKeepAlive, LeasedKeepAlive.Reply> LEASED_KEEP_ALIVE =
-      new Rpc<>(
-          MessageKind.LEASED_KEEP_ALIVE,
-          new WireCodec<>(LeaseCodec::encodeKeepAlive, LeaseCodec::decodeKeepAlive),
-          new WireCodec<>(LeaseCodec::encodeKept, LeaseCodec::decodeKept));
+      new Rpc<>(MessageKind.LEASED_KEEP_ALIVE, LeaseCodec.KEEP_ALIVE, LeaseCodec.KEEP_ALIVE_REPLY);
 
   public static final Rpc<AwaitRecall, AwaitRecall.Reply> AWAIT_RECALL =
-      new Rpc<>(
-          MessageKind.AWAIT_RECALL,
-          new WireCodec<>(RecallCodec::encodeAwait, RecallCodec::decodeAwait),
-          new WireCodec<>(RecallCodec::encodeRecalls, RecallCodec::decodeRecalls));
+      new Rpc<>(MessageKind.AWAIT_RECALL, RecallCodec.AWAIT, RecallCodec.RECALLS);
 
   public static final Rpc<Recalled, Empty> RECALLED =
-      new Rpc<>(
-          MessageKind.RECALLED,
-          new WireCodec<>(RecallCodec::encodeDone, RecallCodec::decodeDone),
-          WireCodec.EMPTY);
+      new Rpc<>(MessageKind.RECALLED, RecallCodec.RECALLED, WireCodec.EMPTY);
 
   public static final Rpc<LeasesEvicted, Empty> LEASES_EVICTED =
-      new Rpc<>(
-          MessageKind.LEASES_EVICTED,
-          new WireCodec<>(RecallCodec::encodeEvicted, RecallCodec::decodeEvicted),
-          WireCodec.EMPTY);
+      new Rpc<>(MessageKind.LEASES_EVICTED, RecallCodec.EVICTED, WireCodec.EMPTY);
 
   public static final Rpc<AwaitLease, Empty> AWAIT_LEASE =
-      new Rpc<>(
-          MessageKind.AWAIT_LEASE,
-          new WireCodec<>(RecallCodec::encodeWish, RecallCodec::decodeWish),
-          WireCodec.EMPTY);
+      new Rpc<>(MessageKind.AWAIT_LEASE, RecallCodec.AWAIT_LEASE, WireCodec.EMPTY);
 
   public static final Rpc<AwaitLease, Empty> RECALL_READERS =
-      new Rpc<>(
-          MessageKind.RECALL_READERS,
-          new WireCodec<>(RecallCodec::encodeWish, RecallCodec::decodeWish),
-          WireCodec.EMPTY);
+      new Rpc<>(MessageKind.RECALL_READERS, RecallCodec.AWAIT_LEASE, WireCodec.EMPTY);
 
   public static final Rpc<Empty, List<AwaitedMount>> FLUSH_MOUNTS =
-      new Rpc<>(
-          MessageKind.FLUSH_MOUNTS,
-          WireCodec.EMPTY,
-          new WireCodec<>(LeaseCodec::encodeUnflushed, LeaseCodec::decodeUnflushed));
+      new Rpc<>(MessageKind.FLUSH_MOUNTS, WireCodec.EMPTY, LeaseCodec.UNFLUSHED);
 
   private MetadataRpcs() {}
 }

@@ -1,287 +1,167 @@
 package io.distfs.shared.wire;
 
+import static io.distfs.shared.wire.ClusterMapCodec.ADDRESS;
+import static io.distfs.shared.wire.Codecs.list16;
+import static io.distfs.shared.wire.Codecs.map16;
+import static io.distfs.shared.wire.IdCodec.KEY;
+import static io.distfs.shared.wire.TimestampCodec.TIME;
+import static java.util.Objects.requireNonNull;
+
 import io.distfs.shared.cluster.HostPort;
-import io.distfs.shared.error.FsException;
 import io.distfs.shared.key.KeyHolder;
 import io.distfs.shared.key.KeyId;
 import io.distfs.shared.key.Token;
 import io.distfs.shared.message.AdminAnswer;
+import io.distfs.shared.message.AdminAnswer.Audit;
+import io.distfs.shared.message.AdminAnswer.Done;
+import io.distfs.shared.message.AdminAnswer.Enrolled;
+import io.distfs.shared.message.AdminAnswer.Keys;
+import io.distfs.shared.message.AdminAnswer.NewToken;
+import io.distfs.shared.message.AdminAnswer.Scopes;
+import io.distfs.shared.message.AdminAnswer.Tokens;
 import io.distfs.shared.message.AdminRequest;
+import io.distfs.shared.message.AdminRequest.AddMount;
+import io.distfs.shared.message.AdminRequest.AddServer;
+import io.distfs.shared.message.AdminRequest.ChangeMembers;
+import io.distfs.shared.message.AdminRequest.ListAudit;
+import io.distfs.shared.message.AdminRequest.ListKeys;
+import io.distfs.shared.message.AdminRequest.ListScopes;
+import io.distfs.shared.message.AdminRequest.ListTokens;
+import io.distfs.shared.message.AdminRequest.MakeToken;
+import io.distfs.shared.message.AdminRequest.RemoveKey;
+import io.distfs.shared.message.AdminRequest.RevokeToken;
 import io.distfs.shared.message.IssuedToken;
 import io.distfs.shared.message.KnownKey;
-import io.distfs.shared.message.ScopeInfo;
-import java.nio.ByteBuffer;
-import java.util.Objects;
-import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Bytes of what root asks of keys and tokens, and of the answers. Stateless. */
+/** Bytes of an administrator's requests about keys and tokens, and of the responses. Stateless. */
 public final class AdminCodec {
-  private static final int MAKE_TOKEN = 1;
-  private static final int REVOKE_TOKEN = 2;
-  private static final int LIST_TOKENS = 3;
-  private static final int LIST_KEYS = 4;
-  private static final int REMOVE_KEY = 5;
-  private static final int ADD_MOUNT = 6;
-  private static final int CHANGE_MEMBERS = 7;
-  private static final int ADD_SERVER = 8;
-  private static final int LIST_AUDIT = 9;
-  private static final int MAKE_SCOPED_TOKEN = 10;
-  private static final int LIST_SCOPES = 11;
+  private static final Union<AdminRequest> REQUESTS =
+      Union.of("request", AdminRequest.class)
+          .add(1, MakeToken.class, makeToken(false))
+          .add(2, RevokeToken.class, io -> new RevokeToken(io.i32(RevokeToken::number)))
+          .add(3, ListTokens.class, _ -> new ListTokens())
+          .add(4, ListKeys.class, io -> new ListKeys(io.i32(ListKeys::after)))
+          .add(5, RemoveKey.class, io -> new RemoveKey(io.i32(RemoveKey::number)))
+          .add(6, AddMount.class, AdminCodec::addMount)
+          .add(7, ChangeMembers.class, AdminCodec::changeMembers)
+          .add(8, AddServer.class, AdminCodec::addServer)
+          .add(9, ListAudit.class, io -> new ListAudit(io.u63("after", ListAudit::after)))
+          .addIf(10, MakeToken.class, make -> make.scope() != null, makeToken(true))
+          .add(11, ListScopes.class, AdminCodec::listScopes)
+          .build();
 
-  private static final int DONE = 1;
-  private static final int NEW_TOKEN = 2;
-  private static final int TOKENS = 3;
-  private static final int KEYS = 4;
-  private static final int ENROLLED = 5;
-  private static final int AUDIT = 6;
-  private static final int SCOPES = 7;
+  private static final Union<AdminAnswer> ANSWERS =
+      Union.of("answer", AdminAnswer.class)
+          .add(1, Done.class, _ -> new Done())
+          .add(2, NewToken.class, AdminCodec::newToken)
+          .add(3, Tokens.class, AdminCodec::tokens)
+          .add(4, Keys.class, AdminCodec::keys)
+          .add(5, Enrolled.class, io -> new Enrolled(io.field(EnrolCodec::reply, Enrolled::reply)))
+          .add(6, Audit.class, AuditCodec::page)
+          .add(7, Scopes.class, AdminCodec::scopes)
+          .build();
 
-  private static final int REMOVED = 0;
-  private static final int SERVER = 1;
-  private static final int MOUNT = 2;
-  private static final int READ_ONLY_MOUNT = 3;
+  public static final WireCodec<AdminRequest> REQUEST =
+      WireCodec.of("request of an administrator", REQUESTS);
+  public static final WireCodec<AdminAnswer> ANSWER =
+      WireCodec.of("answer to an administrator", ANSWERS);
 
-  /** Number, role, end, uses. */
-  private static final int TOKEN_BYTES = 4 + 1 + 12 + 4;
-
-  /** Number, key, holder, empty name, time. */
-  private static final int KEY_BYTES_MIN = 4 + KeyId.BYTES + 1 + 2 + 12;
+  private static final int HOLDER_REMOVED = 0;
+  private static final int HOLDER_SERVER = 1;
+  private static final int HOLDER_MOUNT = 2;
+  private static final int HOLDER_READ_ONLY_MOUNT = 3;
 
   private AdminCodec() {}
 
-  /** The request as a message. */
-  public static ByteBuffer encode(AdminRequest request) {
-    return Decoding.encode(request, AdminCodec::write);
+  private static Codec<MakeToken> makeToken(boolean isScoped) {
+    return io ->
+        new MakeToken(
+            io.field(AccessCodec::role, MakeToken::role),
+            io.u63("seconds", MakeToken::seconds),
+            io.u31("uses", IssuedToken.ANY_NUMBER, MakeToken::uses),
+            isScoped ? io.present(ScopeCodec.SCOPE, MakeToken::scope) : null);
   }
 
-  /**
-   * The request of a message.
-   *
-   * @throws FsException EBADMSG if the bytes are not one
-   */
-  public static AdminRequest decode(ByteBuffer bytes) {
-    return Decoding.decode("request of an administrator", bytes, AdminCodec::read);
+  private static AddMount addMount(FieldIo<AddMount> io) {
+    return new AddMount(io.field(KEY, AddMount::key), io.text("machine", AddMount::machine));
   }
 
-  /** The answer as a message. */
-  public static ByteBuffer encodeAnswer(AdminAnswer answer) {
-    return Decoding.encode(answer, AdminCodec::write);
+  private static ChangeMembers changeMembers(FieldIo<ChangeMembers> io) {
+    return new ChangeMembers(io.field(MemberCodec.CHANGE, ChangeMembers::change));
   }
 
-  /**
-   * The answer of a message.
-   *
-   * @throws FsException EBADMSG if the bytes are not one
-   */
-  public static AdminAnswer decodeAnswer(ByteBuffer bytes) {
-    return Decoding.decode("answer to an administrator", bytes, AdminCodec::readAnswer);
+  private static AddServer addServer(FieldIo<AddServer> io) {
+    return new AddServer(
+        io.field(KEY, AddServer::key),
+        io.text("machine", AddServer::machine),
+        io.field(EnrolCodec::wish, AddServer::wish));
   }
 
-  private static void write(WireWriter writer, AdminRequest request) {
-    switch (request) {
-      case AdminRequest.MakeToken make -> {
-        writer.u8(make.scope() == null ? MAKE_TOKEN : MAKE_SCOPED_TOKEN);
-        writer.u8(make.role().number());
-        writer.u63("seconds", make.seconds());
-        writer.u31("uses", make.uses(), IssuedToken.ANY_NUMBER);
-        if (make.scope() != null) {
-          ScopeCodec.write(writer, make.scope());
-        }
-      }
-      case AdminRequest.ListScopes list -> {
-        writer.u8(LIST_SCOPES);
-        writer.flag(list.ofTokens());
-        writer.i32(list.after());
-      }
-      case AdminRequest.RevokeToken revoke -> {
-        writer.u8(REVOKE_TOKEN);
-        writer.i32(revoke.number());
-      }
-      case AdminRequest.ListTokens _ -> writer.u8(LIST_TOKENS);
-      case AdminRequest.ListKeys list -> {
-        writer.u8(LIST_KEYS);
-        writer.i32(list.after());
-      }
-      case AdminRequest.ListAudit list -> {
-        writer.u8(LIST_AUDIT);
-        writer.u63("after", list.after());
-      }
-      case AdminRequest.RemoveKey remove -> {
-        writer.u8(REMOVE_KEY);
-        writer.i32(remove.number());
-      }
-      case AdminRequest.AddMount add -> {
-        writer.u8(ADD_MOUNT);
-        AccessCodec.write(writer, add.key());
-        writer.text("machine", add.machine());
-      }
-      case AdminRequest.AddServer add -> {
-        writer.u8(ADD_SERVER);
-        AccessCodec.write(writer, add.key());
-        writer.text("machine", add.machine());
-        EnrolCodec.write(writer, add.wish());
-      }
-      case AdminRequest.ChangeMembers change -> {
-        writer.u8(CHANGE_MEMBERS);
-        MemberCodec.write(writer, change.change());
-      }
-    }
+  private static ListScopes listScopes(FieldIo<ListScopes> io) {
+    return new ListScopes(io.flag("of tokens", ListScopes::ofTokens), io.i32(ListScopes::after));
   }
 
-  private static AdminRequest read(WireReader reader) {
-    int tag = reader.u8();
-    return switch (tag) {
-      case MAKE_TOKEN, MAKE_SCOPED_TOKEN ->
-          new AdminRequest.MakeToken(
-              AccessCodec.readRole(reader),
-              reader.u63("seconds"),
-              reader.u31("uses", IssuedToken.ANY_NUMBER),
-              tag == MAKE_TOKEN ? null : ScopeCodec.read(reader));
-      case LIST_SCOPES -> new AdminRequest.ListScopes(reader.flag("of tokens"), reader.i32());
-      case REVOKE_TOKEN -> new AdminRequest.RevokeToken(reader.i32());
-      case LIST_TOKENS -> new AdminRequest.ListTokens();
-      case LIST_KEYS -> new AdminRequest.ListKeys(reader.i32());
-      case LIST_AUDIT -> new AdminRequest.ListAudit(reader.u63("after"));
-      case REMOVE_KEY -> new AdminRequest.RemoveKey(reader.i32());
-      case ADD_MOUNT ->
-          new AdminRequest.AddMount(AccessCodec.readKey(reader), reader.text("machine"));
-      case ADD_SERVER ->
-          new AdminRequest.AddServer(
-              AccessCodec.readKey(reader), reader.text("machine"), EnrolCodec.readWish(reader));
-      case CHANGE_MEMBERS -> new AdminRequest.ChangeMembers(MemberCodec.readChange(reader));
-      default -> throw reader.unknown("request", tag);
-    };
+  private static NewToken newToken(FieldIo<NewToken> io) {
+    return new NewToken(Token.parse(io.text("token", made -> made.token().text())));
   }
 
-  private static void write(WireWriter writer, AdminAnswer answer) {
-    switch (answer) {
-      case AdminAnswer.Done _ -> writer.u8(DONE);
-      case AdminAnswer.NewToken made -> {
-        writer.u8(NEW_TOKEN);
-        writer.text("token", made.token().text());
-      }
-      case AdminAnswer.Tokens list -> {
-        writer.u8(TOKENS);
-        TimestampCodec.write(writer, list.now());
-        writer.count16("tokens", list.tokens().size(), AdminAnswer.Tokens.COUNT_MAX);
-        Decoding.writeAll(writer, list.tokens(), AdminCodec::write);
-      }
-      case AdminAnswer.Keys list -> {
-        writer.u8(KEYS);
-        writer.count16("keys", list.keys().size(), AdminAnswer.Keys.COUNT_MAX);
-        Decoding.writeAll(writer, list.keys(), AdminCodec::write);
-      }
-      case AdminAnswer.Scopes page -> {
-        writer.u8(SCOPES);
-        writer.count16("scopes", page.scopes().size(), AdminAnswer.Scopes.COUNT_MAX);
-        page.scopes()
-            .forEach(
-                (number, info) -> {
-                  writer.i32(number);
-                  ScopeCodec.write(writer, info);
-                });
-      }
-      case AdminAnswer.Audit page -> {
-        writer.u8(AUDIT);
-        AuditCodec.write(writer, page);
-      }
-      case AdminAnswer.Enrolled enrolled -> {
-        writer.u8(ENROLLED);
-        EnrolCodec.write(writer, enrolled.reply());
-      }
-    }
+  private static Tokens tokens(FieldIo<Tokens> io) {
+    return new Tokens(
+        io.field(TIME, Tokens::now),
+        io.field(list16("tokens", Tokens.COUNT_MAX, AdminCodec::token), Tokens::tokens));
   }
 
-  private static AdminAnswer readAnswer(WireReader reader) {
-    int tag = reader.u8();
-    return switch (tag) {
-      case DONE -> new AdminAnswer.Done();
-      case NEW_TOKEN -> new AdminAnswer.NewToken(readNewToken(reader));
-      case TOKENS ->
-          new AdminAnswer.Tokens(
-              TimestampCodec.read(reader),
-              Decoding.readAll(
-                  reader,
-                  reader.count16("tokens", AdminAnswer.Tokens.COUNT_MAX, TOKEN_BYTES),
-                  AdminCodec::readToken));
-      case KEYS ->
-          new AdminAnswer.Keys(
-              Decoding.readAll(
-                  reader,
-                  reader.count16("keys", AdminAnswer.Keys.COUNT_MAX, KEY_BYTES_MIN),
-                  AdminCodec::readKey));
-      case AUDIT -> AuditCodec.readPage(reader);
-      case SCOPES -> readScopes(reader);
-      case ENROLLED -> new AdminAnswer.Enrolled(EnrolCodec.readReply(reader));
-      default -> throw reader.unknown("answer", tag);
-    };
-  }
-
-  private static AdminAnswer.Scopes readScopes(WireReader reader) {
-    SortedMap<Integer, ScopeInfo> scopes = new TreeMap<>();
-    for (int left = reader.count16("scopes", AdminAnswer.Scopes.COUNT_MAX, Integer.BYTES);
-        left > 0;
-        left--) {
-      scopes.put(reader.i32(), ScopeCodec.readInfo(reader));
-    }
-    return new AdminAnswer.Scopes(scopes);
-  }
-
-  private static Token readNewToken(WireReader reader) {
-    String text = reader.text("token");
-    try {
-      return Token.parse(text);
-    } catch (FsException e) {
-      throw reader.invalid("want a token, have another text", e);
-    }
-  }
-
-  private static void write(WireWriter writer, IssuedToken token) {
-    writer.i32(token.number());
-    writer.u8(token.role().number());
-    TimestampCodec.write(writer, token.end());
-    writer.u31("uses left", token.usesLeft(), IssuedToken.ANY_NUMBER);
-  }
-
-  private static IssuedToken readToken(WireReader reader) {
+  private static IssuedToken token(FieldIo<IssuedToken> io) {
     return new IssuedToken(
-        reader.i32(),
-        AccessCodec.readRole(reader),
-        TimestampCodec.read(reader),
-        reader.u31("uses left", IssuedToken.ANY_NUMBER));
+        io.i32(IssuedToken::number),
+        io.field(AccessCodec::role, IssuedToken::role),
+        io.field(TIME, IssuedToken::end),
+        io.u31("uses left", IssuedToken.ANY_NUMBER, IssuedToken::usesLeft));
   }
 
-  private static void write(WireWriter writer, KnownKey known) {
+  private static Scopes scopes(FieldIo<Scopes> io) {
+    var scopes = map16("scopes", Scopes.COUNT_MAX, Codecs.I32, ScopeCodec.INFO);
+    return new Scopes(new TreeMap<>(io.field(scopes, Scopes::scopes)));
+  }
+
+  private static Keys keys(FieldIo<Keys> io) {
+    Codec<KnownKey> key = Codec.of(AdminCodec::writeKey, AdminCodec::readKey);
+    return new Keys(io.field(list16("keys", Keys.COUNT_MAX, key), Keys::keys));
+  }
+
+  /** No union, since the holder's tag also decides whether the key has an address. */
+  private static void writeKey(WireWriter writer, KnownKey known) {
     writer.i32(known.number());
-    AccessCodec.write(writer, known.key());
+    KEY.write(writer, known.key());
     switch (known.holder()) {
-      case null -> writer.u8(REMOVED);
+      case null -> writer.u8(HOLDER_REMOVED);
       case KeyHolder.Server server -> {
-        writer.u8(SERVER);
+        writer.u8(HOLDER_SERVER);
         IdCodec.write(writer, server.id());
-        MemberCodec.write(writer, Objects.requireNonNull(known.address(), "address of a server"));
+        ADDRESS.write(writer, requireNonNull(known.address(), "address of a server"));
       }
-      case KeyHolder.Mount mount -> writer.u8(mount.readOnly() ? READ_ONLY_MOUNT : MOUNT);
+      case KeyHolder.Mount mount ->
+          writer.u8(mount.readOnly() ? HOLDER_READ_ONLY_MOUNT : HOLDER_MOUNT);
     }
     writer.text("machine", known.machine());
-    TimestampCodec.write(writer, known.since());
+    TIME.write(writer, known.since());
   }
 
   private static KnownKey readKey(WireReader reader) {
     int number = reader.i32();
-    KeyId key = AccessCodec.readKey(reader);
-    int kind = reader.u8();
+    KeyId key = KEY.read(reader);
+    int tag = reader.u8();
     KeyHolder holder =
-        switch (kind) {
-          case REMOVED -> null;
-          case SERVER -> new KeyHolder.Server(IdCodec.readServer(reader));
-          case MOUNT -> new KeyHolder.Mount();
-          case READ_ONLY_MOUNT -> new KeyHolder.Mount(true);
-          default -> throw reader.unknown("holder of a key", kind);
+        switch (tag) {
+          case HOLDER_REMOVED -> null;
+          case HOLDER_SERVER -> new KeyHolder.Server(IdCodec.readServer(reader));
+          case HOLDER_MOUNT -> new KeyHolder.Mount();
+          case HOLDER_READ_ONLY_MOUNT -> new KeyHolder.Mount(true);
+          default -> throw reader.unknown("holder of a key", tag);
         };
-    HostPort address = kind == SERVER ? MemberCodec.readAddress(reader) : null;
+    HostPort address = tag == HOLDER_SERVER ? ADDRESS.read(reader) : null;
     String machine = reader.text("machine");
-    return new KnownKey(number, key, holder, address, machine, TimestampCodec.read(reader));
+    return new KnownKey(number, key, holder, address, machine, TIME.read(reader), null);
   }
 }

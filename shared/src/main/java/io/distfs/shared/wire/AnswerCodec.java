@@ -1,162 +1,128 @@
 package io.distfs.shared.wire;
 
-import io.distfs.shared.fs.FileMap;
-import io.distfs.shared.key.Scope;
-import io.distfs.shared.message.Answer;
-import java.nio.ByteBuffer;
+import static io.distfs.shared.wire.AttributesCodec.ATTRIBUTES;
+import static io.distfs.shared.wire.BytesCodec.XATTR_NAME;
+import static io.distfs.shared.wire.Codecs.bytes32;
+import static io.distfs.shared.wire.Codecs.list16;
+import static io.distfs.shared.wire.Codecs.list32;
+import static io.distfs.shared.wire.Codecs.list8;
+import static io.distfs.shared.wire.ErrnoCodec.ERRNO;
+import static io.distfs.shared.wire.IdCodec.INODE;
 
-/** Bytes of an answer of the namespace: one byte that says which, then its fields. Stateless. */
+import io.distfs.shared.message.Answer;
+import io.distfs.shared.message.Answer.Bytes;
+import io.distfs.shared.message.Answer.Chain;
+import io.distfs.shared.message.Answer.KeyScope;
+import io.distfs.shared.message.Answer.Listing;
+import io.distfs.shared.message.Answer.Listings;
+import io.distfs.shared.message.Answer.Lock;
+import io.distfs.shared.message.Answer.Maps;
+import io.distfs.shared.message.Answer.Names;
+import io.distfs.shared.message.Answer.Node;
+import io.distfs.shared.message.Answer.Orphans;
+import io.distfs.shared.message.Answer.Refused;
+import io.distfs.shared.message.Answer.Room;
+import io.distfs.shared.message.Answer.Settings;
+import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.Query;
+
+/** Bytes of the response to a query. Stateless. */
 public final class AnswerCodec {
-  private static final int REFUSED = 1;
-  private static final int CHAIN = 2;
-  private static final int NODE = 3;
-  private static final int LISTING = 4;
-  private static final int BYTES = 5;
-  private static final int NAMES = 6;
-  private static final int CHANGED = 40;
-  private static final int LOST_FILES = 80;
-  private static final int MAP = 7;
-  private static final int STATISTICS = 8;
-  private static final int ORPHANS = 9;
-  private static final int SETTINGS = 18;
-  private static final int USAGE = 60;
-  private static final int LIMITS = 62;
-  private static final int TRASH = 64;
-  private static final int ROOM_WITH_SETTINGS = 19;
-  private static final int SAVINGS = 20;
-  private static final int LOCK = 16;
-  private static final int SNAPSHOTS = 30;
-  private static final int INCOMPLETE_SNAPSHOTS = 31;
-  private static final int ROOM = 13;
-  private static final int LISTINGS = 17;
-  private static final int MAPS = 70;
-  private static final int MAP_WITH_TICKETS = 90;
-  private static final int MAPS_WITH_TICKETS = 91;
-  private static final int KEY_SCOPE = 92;
+  static final Union<Answer> ANSWER =
+      Union.of("answer", Answer.class)
+          .add(1, Refused.class, io -> new Refused(io.field(ERRNO, Refused::errno)))
+          .add(2, Chain.class, AnswerCodec::chain)
+          .add(3, Node.class, io -> new Node(io.field(ATTRIBUTES, Node::attributes)))
+          .add(4, Listing.class, AnswerCodec::listing)
+          .add(5, Bytes.class, AnswerCodec::bytes)
+          .add(6, Names.class, AnswerCodec::names)
+          .add(7, Answer.Map.class, map(false))
+          .add(8, Answer.Statistics.class, UsageCodec::statistics)
+          .add(9, Orphans.class, AnswerCodec::orphans)
+          .add(13, Room.class, room(false))
+          .add(16, Lock.class, AnswerCodec::lock)
+          .add(17, Listings.class, AnswerCodec::listings)
+          .add(18, Settings.class, AnswerCodec::settings)
+          .addIf(19, Room.class, Room::hasSettings, room(true))
+          .add(20, Answer.Savings.class, UsageCodec::savings)
+          .add(30, Answer.Snapshots.class, SnapshotCodec::page)
+          .add(31, Answer.IncompleteSnapshots.class, SnapshotCodec::incompletePage)
+          .add(40, Answer.Changed.class, TreeCodec::changed)
+          .add(60, Answer.Usage.class, UsageCodec::usage)
+          .add(62, Answer.Limits.class, UsageCodec::limits)
+          .add(64, Answer.Trash.class, TrashListCodec::page)
+          .add(70, Maps.class, maps(false))
+          .add(80, Answer.LostFiles.class, LostFilesCodec::page)
+          .addIf(90, Answer.Map.class, answer -> !answer.map().tickets().isEmpty(), map(true))
+          .addIf(91, Maps.class, AnswerCodec::hasTickets, maps(true))
+          .add(92, KeyScope.class, io -> new KeyScope(io.field(ScopeCodec.SCOPE, KeyScope::scope)))
+          .build();
+
+  public static final WireCodec<Answer> MESSAGE = WireCodec.of("answer", ANSWER);
 
   private AnswerCodec() {}
 
-  /** The answer as a message. */
-  public static ByteBuffer encode(Answer answer) {
-    return Decoding.encode(answer, AnswerCodec::write);
+  private static Chain chain(FieldIo<Chain> io) {
+    return new Chain(
+        io.field(list8("steps", Query.CHAIN_MAX, ATTRIBUTES), Chain::steps),
+        io.field(ERRNO, Chain::stop),
+        io.field(DirectoryEntryCodec.PAGE, Chain::page));
   }
 
-  /**
-   * The answer of a message.
-   *
-   * @throws io.distfs.shared.error.FsException EBADMSG if the bytes are not one answer
-   */
-  public static Answer decode(ByteBuffer bytes) {
-    return Decoding.decode("answer", bytes, AnswerCodec::read);
+  private static Listing listing(FieldIo<Listing> io) {
+    return new Listing(
+        io.field(ATTRIBUTES, Listing::directory),
+        io.field(INODE, Listing::parent),
+        io.field(DirectoryEntryCodec.PAGE, Listing::entries),
+        io.flag("end", Listing::end));
   }
 
-  /** Writes an answer. */
-  public static void write(WireWriter writer, Answer answer) {
-    writer.u8(tagOf(answer));
-    switch (answer) {
-      case Answer.Refused refused -> ErrnoCodec.write(writer, refused.errno());
-      case Answer.Chain chain -> AnswerFields.write(writer, chain);
-      case Answer.Node node -> AttributesCodec.write(writer, node.attributes());
-      case Answer.Listing listing -> AnswerFields.write(writer, listing);
-      case Answer.Listings listings -> AnswerFields.write(writer, listings);
-      case Answer.Bytes bytes ->
-          BytesCodec.write(writer, "bytes", bytes.bytes(), WireLimits.ANSWER_BYTES_MAX);
-      case Answer.Limits limits -> UsageCodec.write(writer, limits);
-      case Answer.Trash trash -> TrashListCodec.write(writer, trash);
-      case Answer.LostFiles lost -> LostFilesCodec.write(writer, lost);
-      case Answer.Changed changed -> TreeCodec.write(writer, changed);
-      case Answer.Names names -> AnswerFields.write(writer, names);
-      case Answer.Maps maps ->
-          AnswerFields.write(
-              writer,
-              maps,
-              hasTickets(maps) ? FileMapCodec::writeWithTickets : FileMapCodec::write);
-      case Answer.Map(FileMap map) when map.tickets().isEmpty() -> FileMapCodec.write(writer, map);
-      case Answer.Map(FileMap map) -> FileMapCodec.writeWithTickets(writer, map);
-      case Answer.KeyScope(Scope scope) -> ScopeCodec.write(writer, scope);
-      case Answer.Savings saved -> {
-        writer.i64(saved.compressionBytes());
-        writer.i64(saved.dedupBytes());
-        writer.i64(saved.dedupPendingBlocks());
-      }
-      case Answer.Room room -> {
-        writer.u63("spare bytes", room.spareBytes());
-        writer.u63("new bytes", room.newBytes());
-      }
-      case Answer.Statistics statistics -> AnswerFields.write(writer, statistics.statistics());
-      case Answer.Usage usage -> UsageCodec.write(writer, usage);
-      case Answer.Settings found -> SettingsCodec.write(writer, found.settings());
-      case Answer.Orphans orphans -> AnswerFields.write(writer, orphans);
-      case Answer.IncompleteSnapshots snapshots -> SnapshotCodec.write(writer, snapshots);
-      case Answer.Snapshots snapshots -> SnapshotCodec.write(writer, snapshots);
-      case Answer.Lock lock -> LockCodec.writeOrNull(writer, lock.holder());
-    }
+  private static Listings listings(FieldIo<Listings> io) {
+    var listings = list8("listings", Query.DIRECTORIES_MAX, AnswerCodec::listing);
+    return new Listings(io.field(listings, Listings::listings));
   }
 
-  /** Reads an answer. */
-  public static Answer read(WireReader reader) {
-    int tag = reader.u8();
-    return switch (tag) {
-      case REFUSED -> new Answer.Refused(ErrnoCodec.read(reader));
-      case CHAIN -> AnswerFields.readChain(reader);
-      case NODE -> new Answer.Node(AttributesCodec.read(reader));
-      case LISTING -> AnswerFields.readListing(reader);
-      case LISTINGS -> AnswerFields.readListings(reader);
-      case BYTES -> new Answer.Bytes(BytesCodec.read(reader, "bytes", WireLimits.ANSWER_BYTES_MAX));
-      case LIMITS -> UsageCodec.readLimits(reader);
-      case TRASH -> TrashListCodec.readAnswer(reader);
-      case LOST_FILES -> LostFilesCodec.read(reader);
-      case CHANGED -> TreeCodec.readChanged(reader);
-      case NAMES -> AnswerFields.readNames(reader);
-      case MAPS -> AnswerFields.readMaps(reader, FileMapCodec::read);
-      case MAPS_WITH_TICKETS -> AnswerFields.readMaps(reader, FileMapCodec::readWithTickets);
-      case MAP_WITH_TICKETS -> new Answer.Map(FileMapCodec.readWithTickets(reader));
-      case KEY_SCOPE -> new Answer.KeyScope(ScopeCodec.read(reader));
-      case MAP -> new Answer.Map(FileMapCodec.read(reader));
-      case SAVINGS -> new Answer.Savings(reader.i64(), reader.i64(), reader.i64());
-      case ROOM, ROOM_WITH_SETTINGS ->
-          new Answer.Room(
-              reader.u63("spare bytes"), reader.u63("new bytes"), tag == ROOM_WITH_SETTINGS);
-      case STATISTICS -> new Answer.Statistics(AnswerFields.readStatistics(reader));
-      case USAGE -> UsageCodec.read(reader);
-      case SETTINGS -> new Answer.Settings(SettingsCodec.readEffective(reader));
-      case ORPHANS -> AnswerFields.readOrphans(reader);
-      case INCOMPLETE_SNAPSHOTS -> SnapshotCodec.readIncomplete(reader);
-      case SNAPSHOTS -> SnapshotCodec.readSnapshots(reader);
-      case LOCK -> new Answer.Lock(LockCodec.readOrNull(reader));
-      default -> throw reader.unknown("answer", tag);
-    };
+  private static Bytes bytes(FieldIo<Bytes> io) {
+    return new Bytes(io.field(bytes32("bytes", WireLimits.ANSWER_BYTES_MAX), Bytes::bytes));
   }
 
-  private static int tagOf(Answer answer) {
-    return switch (answer) {
-      case Answer.Refused _ -> REFUSED;
-      case Answer.Chain _ -> CHAIN;
-      case Answer.Node _ -> NODE;
-      case Answer.Listing _ -> LISTING;
-      case Answer.Listings _ -> LISTINGS;
-      case Answer.Bytes _ -> BYTES;
-      case Answer.Limits _ -> LIMITS;
-      case Answer.Trash _ -> TRASH;
-      case Answer.LostFiles _ -> LOST_FILES;
-      case Answer.Changed _ -> CHANGED;
-      case Answer.Names _ -> NAMES;
-      case Answer.Maps maps -> hasTickets(maps) ? MAPS_WITH_TICKETS : MAPS;
-      case Answer.Map(FileMap map) -> map.tickets().isEmpty() ? MAP : MAP_WITH_TICKETS;
-      case Answer.KeyScope _ -> KEY_SCOPE;
-      case Answer.Room room -> room.hasSettings() ? ROOM_WITH_SETTINGS : ROOM;
-      case Answer.Savings _ -> SAVINGS;
-      case Answer.Statistics _ -> STATISTICS;
-      case Answer.Usage _ -> USAGE;
-      case Answer.Settings _ -> SETTINGS;
-      case Answer.Orphans _ -> ORPHANS;
-      case Answer.IncompleteSnapshots _ -> INCOMPLETE_SNAPSHOTS;
-      case Answer.Snapshots _ -> SNAPSHOTS;
-      case Answer.Lock _ -> LOCK;
-    };
+  private static Names names(FieldIo<Names> io) {
+    return new Names(
+        io.field(list16("xattr names", WireLimits.XATTR_NAMES_MAX, XATTR_NAME), Names::names));
   }
 
-  private static boolean hasTickets(Answer.Maps all) {
+  private static Codec<Answer.Map> map(boolean hasTickets) {
+    return io -> new Answer.Map(io.field(FileMapCodec.of(hasTickets), Answer.Map::map));
+  }
+
+  private static Codec<Maps> maps(boolean hasTickets) {
+    return io ->
+        new Maps(io.field(list16("maps", Query.PAGE_MAX, FileMapCodec.of(hasTickets)), Maps::maps));
+  }
+
+  private static boolean hasTickets(Maps all) {
     return all.maps().stream().anyMatch(map -> !map.tickets().isEmpty());
+  }
+
+  private static Orphans orphans(FieldIo<Orphans> io) {
+    return new Orphans(
+        io.field(list32("orphans", Mutation.HELD_MAX, INODE), Orphans::inodes),
+        io.u63("up to", Orphans::upTo));
+  }
+
+  private static Codec<Room> room(boolean hasSettings) {
+    return io ->
+        new Room(
+            io.u63("spare bytes", Room::spareBytes),
+            io.u63("new bytes", Room::newBytes),
+            hasSettings);
+  }
+
+  private static Lock lock(FieldIo<Lock> io) {
+    return new Lock(io.optional("lock present", LockCodec.HELD, Lock::holder));
+  }
+
+  private static Settings settings(FieldIo<Settings> io) {
+    return new Settings(io.field(SettingsCodec.EFFECTIVE, Settings::settings));
   }
 }

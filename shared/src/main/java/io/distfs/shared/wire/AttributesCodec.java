@@ -5,12 +5,11 @@ import io.distfs.shared.fs.Attributes.Content;
 import io.distfs.shared.fs.Attributes.Times;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.id.InodeId;
-import org.jspecify.annotations.Nullable;
 
-/** Bytes of an inode's attributes, always {@link #BYTES} of them. Stateless. */
+/** Bytes of an inode's attributes, always 116 of them. Stateless. */
 public final class AttributesCodec {
-  /** Length of attributes. */
-  public static final int BYTES = 116;
+  static final Codec<Attributes> ATTRIBUTES =
+      Codec.of(AttributesCodec::write, AttributesCodec::read);
 
   private AttributesCodec() {}
 
@@ -64,19 +63,6 @@ public final class AttributesCodec {
         Attributes.bareOf(modeWord),
         Attributes.flagsOf(modeWord),
         Attributes.trashedLinksOf(modeWord, deviceWord));
-  }
-
-  /** Writes a flag, then attributes if there are any. */
-  static void writeOrNull(WireWriter writer, @Nullable Attributes attributes) {
-    writer.flag(attributes != null);
-    if (attributes != null) {
-      write(writer, attributes);
-    }
-  }
-
-  /** Reads a flag, then attributes if it says so. */
-  static @Nullable Attributes readOrNull(WireReader reader) {
-    return reader.flag("attributes present") ? read(reader) : null;
   }
 
   /** Reads a full mode; one without a file type is refused. */

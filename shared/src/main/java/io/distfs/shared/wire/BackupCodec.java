@@ -1,165 +1,94 @@
 package io.distfs.shared.wire;
 
-import io.distfs.shared.id.ClusterId;
-import io.distfs.shared.message.StoreChange;
+import static io.distfs.shared.wire.Codecs.byTag;
+import static io.distfs.shared.wire.Codecs.list16;
+import static io.distfs.shared.wire.IdCodec.CLUSTER;
+import static io.distfs.shared.wire.IdCodec.INODE;
+import static io.distfs.shared.wire.IdCodec.SESSION;
+import static io.distfs.shared.wire.StoreCodec.STORE_ID;
+
+import io.distfs.shared.message.StoreChange.DropBackup;
+import io.distfs.shared.message.StoreChange.LockBackups;
+import io.distfs.shared.message.StoreChange.NoteBackups;
+import io.distfs.shared.message.StoreChange.OfBackups;
+import io.distfs.shared.message.StoreChange.RecordBackup;
 import io.distfs.shared.store.BackupId;
 import io.distfs.shared.store.BackupNote;
 import io.distfs.shared.store.BackupRecord;
 import io.distfs.shared.store.BackupState;
-import java.nio.ByteBuffer;
 import java.util.List;
 
-/** Bytes of the messages about backup records. Decoders throw FsException EBADMSG. Stateless. */
+/** Bytes of the messages about backup records. Stateless. */
 public final class BackupCodec {
-  // Changes continue the numbers of StoreCodec.
-  private static final int LOCK = 11;
-  private static final int RECORD = 12;
-  private static final int DROP = 13;
-  private static final int NOTE = 18;
+  /** Part of {@link StoreChangeCodec#CHANGE}, with which it shares its range of tags. */
+  static final Union<OfBackups> CHANGES =
+      Union.of("change of storage", OfBackups.class)
+          .add(11, LockBackups.class, BackupCodec::lock)
+          .add(12, RecordBackup.class, BackupCodec::recordBackup)
+          .add(13, DropBackup.class, BackupCodec::drop)
+          .add(18, NoteBackups.class, BackupCodec::noteBackups)
+          .build();
 
-  private static final int RECORD_BYTES = 33;
-  private static final int ID_BYTES = 12;
-  private static final int NOTE_BYTES = 29;
+  public static final WireCodec<OfBackups> CHANGE = WireCodec.of("change of backups", CHANGES);
+  public static final WireCodec<BackupState> STATE =
+      WireCodec.of("state of backups", BackupCodec::state);
+  public static final WireCodec<List<BackupNote>> NOTES =
+      WireCodec.of("notes of backups", list16("notes", BackupRecord.COUNT_MAX, BackupCodec::note));
+
+  private static final Codec<BackupId> ID =
+      io -> new BackupId(io.u63("seconds", BackupId::seconds), io.i32(BackupId::salt));
 
   private BackupCodec() {}
 
-  /** The request {@code BACKUP_STATE} for a change. An empty one asks for the state. */
-  public static ByteBuffer encodeChange(StoreChange.OfBackups change) {
-    return Decoding.encode(change, BackupCodec::write);
+  private static LockBackups lock(FieldIo<LockBackups> io) {
+    return new LockBackups(
+        io.field(STORE_ID, LockBackups::store), io.field(SESSION, LockBackups::session));
   }
 
-  /** Reverses {@link #encodeChange}. */
-  public static StoreChange.OfBackups decodeChange(ByteBuffer bytes) {
-    return Decoding.decode("change of backups", bytes, reader -> readChange(reader.u8(), reader));
+  private static RecordBackup recordBackup(FieldIo<RecordBackup> io) {
+    return new RecordBackup(
+        io.field(BackupCodec::backup, RecordBackup::backup),
+        io.field(SESSION, RecordBackup::session));
   }
 
-  /** The response to an empty request. */
-  public static ByteBuffer encodeState(BackupState state) {
-    WireWriter writer = new WireWriter();
-    writer.uuid(state.cluster().value());
-    writer.i64(state.index());
-    writer.flag(state.wasKeyShown());
-    writer.count16("records", state.records().size(), BackupRecord.COUNT_MAX);
-    Decoding.writeAll(writer, state.records(), BackupCodec::writeRecord);
-    return writer.toBuffer();
+  private static DropBackup drop(FieldIo<DropBackup> io) {
+    return new DropBackup(
+        io.field(STORE_ID, DropBackup::store),
+        io.field(ID, DropBackup::id),
+        io.field(SESSION, DropBackup::session));
   }
 
-  /** Reverses {@link #encodeState}. */
-  public static BackupState decodeState(ByteBuffer bytes) {
-    return Decoding.decode(
-        "state of backups",
-        bytes,
-        reader ->
-            new BackupState(
-                new ClusterId(reader.uuid()),
-                reader.i64(),
-                reader.flag("key shown"),
-                Decoding.readAll(
-                    reader,
-                    reader.count16("records", BackupRecord.COUNT_MAX, RECORD_BYTES),
-                    BackupCodec::readRecord)));
+  private static NoteBackups noteBackups(FieldIo<NoteBackups> io) {
+    Codec<BackupNote.Event> event =
+        byTag("event of a backup", BackupNote.Event::tag, BackupNote.Event::ofTag);
+    return new NoteBackups(
+        io.field(event, NoteBackups::event),
+        io.field(list16("backups", NoteBackups.IDS_MAX, ID), NoteBackups::ids));
   }
 
-  /** The response to {@code BACKUP_NOTES}. */
-  public static ByteBuffer encodeNotes(List<BackupNote> notes) {
-    WireWriter writer = new WireWriter();
-    writer.count16("notes", notes.size(), BackupRecord.COUNT_MAX);
-    for (BackupNote note : notes) {
-      writeId(writer, note.id());
-      writer.u8(note.bits());
-      writer.i64(note.checkedSeconds());
-      writer.i64(note.abandonedSeconds());
-    }
-    return writer.toBuffer();
+  private static BackupState state(FieldIo<BackupState> io) {
+    var records = list16("records", BackupRecord.COUNT_MAX, BackupCodec::backup);
+    return new BackupState(
+        io.field(CLUSTER, BackupState::cluster),
+        io.i64(BackupState::index),
+        io.flag("key shown", BackupState::wasKeyShown),
+        io.field(records, BackupState::records));
   }
 
-  /** Reverses {@link #encodeNotes}. */
-  public static List<BackupNote> decodeNotes(ByteBuffer bytes) {
-    return Decoding.decode(
-        "notes of backups",
-        bytes,
-        reader ->
-            Decoding.readAll(
-                reader,
-                reader.count16("notes", BackupRecord.COUNT_MAX, NOTE_BYTES),
-                in -> new BackupNote(readId(in), BackupNote.factsOf(in.u8()), in.i64(), in.i64())));
-  }
-
-  static void write(WireWriter writer, StoreChange.OfBackups change) {
-    switch (change) {
-      case StoreChange.LockBackups lock -> {
-        StoreCodec.write(writer, LOCK, lock.store());
-        IdCodec.write(writer, lock.session());
-      }
-      case StoreChange.RecordBackup put -> {
-        writer.u8(RECORD);
-        writeRecord(writer, put.backup());
-        IdCodec.write(writer, put.session());
-      }
-      case StoreChange.DropBackup drop -> {
-        StoreCodec.write(writer, DROP, drop.store());
-        writeId(writer, drop.id());
-        IdCodec.write(writer, drop.session());
-      }
-      case StoreChange.NoteBackups note -> {
-        writer.u8(NOTE);
-        writer.u8(note.event().tag());
-        writer.count16("backups", note.ids().size(), StoreChange.NoteBackups.IDS_MAX);
-        Decoding.writeAll(writer, note.ids(), BackupCodec::writeId);
-      }
-    }
-  }
-
-  static StoreChange.OfBackups readChange(int tag, WireReader reader) {
-    return switch (tag) {
-      case LOCK ->
-          new StoreChange.LockBackups(StoreCodec.readId(reader), IdCodec.readSession(reader));
-      case RECORD -> new StoreChange.RecordBackup(readRecord(reader), IdCodec.readSession(reader));
-      case DROP ->
-          new StoreChange.DropBackup(
-              StoreCodec.readId(reader), readId(reader), IdCodec.readSession(reader));
-      case NOTE -> readNote(reader);
-      default -> throw reader.unknown("change of storage", tag);
-    };
-  }
-
-  private static StoreChange.NoteBackups readNote(WireReader reader) {
-    int tag = reader.u8();
-    BackupNote.Event event = BackupNote.Event.ofTag(tag);
-    if (event == null) {
-      throw reader.unknown("event of a backup", tag);
-    }
-    return new StoreChange.NoteBackups(
-        event,
-        Decoding.readAll(
-            reader,
-            reader.count16("backups", StoreChange.NoteBackups.IDS_MAX, ID_BYTES),
-            BackupCodec::readId));
-  }
-
-  private static void writeRecord(WireWriter writer, BackupRecord backup) {
-    writer.i64(backup.store().number());
-    writeId(writer, backup.id());
-    IdCodec.write(writer, backup.directory());
-    writer.u31("trees", backup.trees(), Integer.MAX_VALUE);
-    writer.flag(backup.isFinal());
-  }
-
-  private static BackupRecord readRecord(WireReader reader) {
+  private static BackupRecord backup(FieldIo<BackupRecord> io) {
     return new BackupRecord(
-        StoreCodec.readId(reader),
-        readId(reader),
-        IdCodec.readInode(reader),
-        reader.u31("trees", Integer.MAX_VALUE),
-        reader.flag("final"));
+        io.field(STORE_ID, BackupRecord::store),
+        io.field(ID, BackupRecord::id),
+        io.field(INODE, BackupRecord::directory),
+        io.u31("trees", BackupRecord::trees),
+        io.flag("final", BackupRecord::isFinal));
   }
 
-  private static void writeId(WireWriter writer, BackupId id) {
-    writer.u63("seconds", id.seconds());
-    writer.i32(id.salt());
-  }
-
-  private static BackupId readId(WireReader reader) {
-    return new BackupId(reader.u63("seconds"), reader.i32());
+  private static BackupNote note(FieldIo<BackupNote> io) {
+    return new BackupNote(
+        io.field(ID, BackupNote::id),
+        BackupNote.factsOf(io.u8(BackupNote::bits)),
+        io.i64(BackupNote::checkedSeconds),
+        io.i64(BackupNote::abandonedSeconds));
   }
 }

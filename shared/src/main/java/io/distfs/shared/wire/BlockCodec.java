@@ -15,65 +15,48 @@ import io.distfs.shared.message.BlockRead;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiConsumer;
-import java.util.function.Function;
 
 /**
  * Bytes of the block messages' fields; blocks' own bytes travel beside them as payload. A buffer
  * that is not one such message is FsException EBADMSG. Stateless.
  */
 public final class BlockCodec {
+  public static final WireCodec<BlockPiece> PIECE =
+      WireCodec.of("block piece", Codec.of(BlockCodec::writePiece, BlockCodec::readPiece));
+
+  /** The response to the last piece. */
+  public static final WireCodec<BlockPiece.Reply> PIECE_REPLY =
+      WireCodec.of(
+          "block piece reply", Codec.of(BlockCodec::writePieceReply, BlockCodec::readPieceReply));
+
+  public static final WireCodec<BlockBatch> BATCH = WireCodec.of("block batch", BlockCodec::batch);
+  public static final WireCodec<BlockRead> READ =
+      WireCodec.of("block read", Codec.of(BlockCodec::writeWithTicket, BlockCodec::readWithTicket));
+  public static final WireCodec<BlockRead.Reply> READ_REPLY =
+      WireCodec.of(
+          "block read reply", Codec.of(BlockCodec::writeReadReply, BlockCodec::readReadReply));
+  public static final WireCodec<BlockAbandon> ABANDON =
+      WireCodec.of("block abandon", BlockCodec::abandon);
+  public static final WireCodec<BlockLocate> LOCATE =
+      WireCodec.of("block locate", BlockCodec::locate);
+  public static final WireCodec<BlockLocate.Reply> LOCATE_REPLY =
+      WireCodec.of("block locate reply", BlockCodec::locateReply);
+
+  private static final WireCodec<List<BlockPiece.Reply>> BATCH_REPLY =
+      WireCodec.of(
+          "block batch reply",
+          perBlock(Codec.of(BlockCodec::writePieceReply, BlockCodec::readPieceReply)));
+
   private BlockCodec() {}
-
-  /** A piece as a message. */
-  public static ByteBuffer encodePiece(BlockPiece piece) {
-    return Decoding.encode(piece, BlockCodec::writePiece);
-  }
-
-  /** The piece of a message. */
-  public static BlockPiece decodePiece(ByteBuffer bytes) {
-    return Decoding.decode("block piece", bytes, BlockCodec::readPiece);
-  }
-
-  /** The reply to the last piece as a message. */
-  public static ByteBuffer encodePieceReply(BlockPiece.Reply reply) {
-    return Decoding.encode(reply, BlockCodec::writePieceReply);
-  }
-
-  /** The reply to the last piece of a message. */
-  public static BlockPiece.Reply decodePieceReply(ByteBuffer bytes) {
-    return Decoding.decode("block piece reply", bytes, BlockCodec::readPieceReply);
-  }
-
-  /** A batch as a message. */
-  public static ByteBuffer encodeBatch(BlockBatch batch) {
-    return encodeAll(batch.blocks(), BlockCodec::writePiece);
-  }
-
-  /** The batch of a message. */
-  public static BlockBatch decodeBatch(ByteBuffer bytes) {
-    return Decoding.decode(
-        "block batch",
-        bytes,
-        reader -> {
-          try {
-            return new BlockBatch(readAll(reader, BlockCodec::readPiece));
-          } catch (IllegalArgumentException e) {
-            throw reader.invalid("want a batch of blocks", e);
-          }
-        });
-  }
 
   /** The reply to a batch as a message. */
   public static ByteBuffer encodeBatchReply(List<BlockPiece.Reply> replies) {
-    return encodeAll(replies, BlockCodec::writePieceReply);
+    return BATCH_REPLY.encode(replies);
   }
 
   /** The reply to a batch of so many blocks. */
   public static List<BlockPiece.Reply> decodeBatchReply(ByteBuffer bytes, int blockCount) {
-    List<BlockPiece.Reply> replies =
-        Decoding.decode(
-            "block batch reply", bytes, reader -> readAll(reader, BlockCodec::readPieceReply));
+    List<BlockPiece.Reply> replies = BATCH_REPLY.decode(bytes);
     if (replies.size() != blockCount) {
       throw new FsException(
           Errno.EBADMSG, replies.size() + " results for a batch of " + blockCount + " blocks");
@@ -81,73 +64,22 @@ public final class BlockCodec {
     return replies;
   }
 
-  private static <T> ByteBuffer encodeAll(List<T> items, BiConsumer<WireWriter, T> write) {
-    return Decoding.encode(
-        items,
-        (writer, all) -> {
-          writer.count8("blocks", all.size(), BlockBatch.BLOCKS_MAX);
-          Decoding.writeAll(writer, all, write);
-        });
+  private static BlockBatch batch(FieldIo<BlockBatch> io) {
+    var pieces = perBlock(Codec.of(BlockCodec::writePiece, BlockCodec::readPiece));
+    return new BlockBatch(io.field(pieces, BlockBatch::blocks));
   }
 
-  private static <T> List<T> readAll(WireReader reader, Function<WireReader, T> read) {
-    return Decoding.readAll(reader, reader.count8("blocks", BlockBatch.BLOCKS_MAX, 1), read);
+  private static <T> Codec<List<T>> perBlock(Codec<T> element) {
+    return Codecs.list8("blocks", BlockBatch.BLOCKS_MAX, element);
   }
 
-  /** A read as a message. */
-  public static ByteBuffer encodeRead(BlockRead read) {
-    return Decoding.encode(
-        read,
-        (writer, range) -> {
-          writeRead(writer, range);
-          writeTickets(writer, List.of(range));
-        });
+  private static void writeWithTicket(WireWriter writer, BlockRead range) {
+    writeRead(writer, range);
+    writeTickets(writer, List.of(range));
   }
 
-  /** The read of a message. */
-  public static BlockRead decodeRead(ByteBuffer bytes) {
-    return Decoding.decode(
-        "block read", bytes, reader -> readTickets(reader, List.of(readRead(reader))).getFirst());
-  }
-
-  /** The reply to a read as a message. */
-  public static ByteBuffer encodeReadReply(BlockRead.Reply reply) {
-    return Decoding.encode(reply, BlockCodec::writeReadReply);
-  }
-
-  /** The reply to a read of a message. */
-  public static BlockRead.Reply decodeReadReply(ByteBuffer bytes) {
-    return Decoding.decode("block read reply", bytes, BlockCodec::readReadReply);
-  }
-
-  /** An abandoned block as a message; the reply has no fields. */
-  public static ByteBuffer encodeAbandon(BlockAbandon abandon) {
-    return Decoding.encode(abandon, BlockCodec::writeAbandon);
-  }
-
-  /** The abandoned block of a message. */
-  public static BlockAbandon decodeAbandon(ByteBuffer bytes) {
-    return Decoding.decode("block abandon", bytes, BlockCodec::readAbandon);
-  }
-
-  /** A question for places as a message. */
-  public static ByteBuffer encodeLocate(BlockLocate locate) {
-    return Decoding.encode(locate, BlockCodec::writeLocate);
-  }
-
-  /** The question for places of a message. */
-  public static BlockLocate decodeLocate(ByteBuffer bytes) {
-    return Decoding.decode("block locate", bytes, BlockCodec::readLocate);
-  }
-
-  /** Places as a message. */
-  public static ByteBuffer encodeLocateReply(BlockLocate.Reply reply) {
-    return Decoding.encode(reply, BlockCodec::writeLocateReply);
-  }
-
-  /** The places of a message. */
-  public static BlockLocate.Reply decodeLocateReply(ByteBuffer bytes) {
-    return Decoding.decode("block locate reply", bytes, BlockCodec::readLocateReply);
+  private static BlockRead readWithTicket(WireReader reader) {
+    return readTickets(reader, List.of(readRead(reader))).getFirst();
   }
 
   private static void writePiece(WireWriter writer, BlockPiece piece) {
@@ -157,7 +89,7 @@ public final class BlockCodec {
     IdCodec.write(writer, piece.hint().inode());
     writer.i64(piece.hint().fileOffset());
     writer.i64(piece.hint().timeMillis());
-    IdCodec.writeServers(writer, piece.chain(), BlockInfo.REPLICAS_MAX);
+    IdCodec.REPLICAS.write(writer, piece.chain());
     ChecksumsCodec.write(writer, piece.checksums());
   }
 
@@ -166,7 +98,7 @@ public final class BlockCodec {
     int length = reader.i32();
     int offset = reader.i32();
     var hint = new BlockPiece.Hint(IdCodec.readInode(reader), reader.i64(), reader.i64());
-    var chain = IdCodec.readServers(reader, BlockInfo.REPLICAS_MAX);
+    var chain = IdCodec.REPLICAS.read(reader);
     Checksums checksums = ChecksumsCodec.read(reader);
     try {
       return new BlockPiece(block, length, offset, checksums, chain, hint);
@@ -176,20 +108,20 @@ public final class BlockCodec {
   }
 
   private static void writePieceReply(WireWriter writer, BlockPiece.Reply reply) {
-    IdCodec.writeServers(writer, reply.forced(), BlockInfo.REPLICAS_MAX);
+    IdCodec.REPLICAS.write(writer, reply.forced());
     writer.count8("failed", reply.failed().size(), BlockInfo.REPLICAS_MAX);
     for (BlockPiece.Failure failure : reply.failed()) {
       IdCodec.write(writer, failure.server());
-      ErrnoCodec.write(writer, failure.errno());
+      ErrnoCodec.ERRNO.write(writer, failure.errno());
     }
   }
 
   private static BlockPiece.Reply readPieceReply(WireReader reader) {
-    List<ServerId> forced = IdCodec.readServers(reader, BlockInfo.REPLICAS_MAX);
+    List<ServerId> forced = IdCodec.REPLICAS.read(reader);
     int count = reader.count8("failed", BlockInfo.REPLICAS_MAX, 2 * Short.BYTES);
     List<BlockPiece.Failure> failed = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
-      failed.add(new BlockPiece.Failure(IdCodec.readServer(reader), ErrnoCodec.read(reader)));
+      failed.add(new BlockPiece.Failure(IdCodec.readServer(reader), ErrnoCodec.ERRNO.read(reader)));
     }
     return new BlockPiece.Reply(forced, failed);
   }
@@ -214,7 +146,7 @@ public final class BlockCodec {
   /** At the end of a request: one for each range, or nothing if there are none. */
   static void writeTickets(WireWriter writer, List<BlockRead> ranges) {
     if (ranges.stream().anyMatch(range -> range.ticket().length() > 0)) {
-      ranges.forEach(range -> ScopeCodec.writeTicket(writer, range.ticket()));
+      ranges.forEach(range -> ScopeCodec.TICKET.write(writer, range.ticket()));
     }
   }
 
@@ -226,7 +158,7 @@ public final class BlockCodec {
     for (BlockRead range : ranges) {
       ticketed.add(
           new BlockRead(
-              range.block(), range.offset(), range.length(), ScopeCodec.readTicket(reader)));
+              range.block(), range.offset(), range.length(), ScopeCodec.TICKET.read(reader)));
     }
     if (ticketed.equals(ranges)) {
       throw reader.invalid("want a ticket, or the end", null);
@@ -244,54 +176,28 @@ public final class BlockCodec {
         reader.u31("offset", Extent.BLOCK_BYTES_MAX), ChecksumsCodec.read(reader));
   }
 
-  private static void writeAbandon(WireWriter writer, BlockAbandon abandon) {
-    IdCodec.write(writer, abandon.session());
-    IdCodec.write(writer, abandon.block());
+  private static BlockAbandon abandon(FieldIo<BlockAbandon> io) {
+    return new BlockAbandon(
+        io.field(IdCodec.SESSION, BlockAbandon::session),
+        io.field(IdCodec.BLOCK, BlockAbandon::block));
   }
 
-  private static BlockAbandon readAbandon(WireReader reader) {
-    return new BlockAbandon(IdCodec.readSession(reader), IdCodec.readBlock(reader));
+  private static BlockLocate locate(FieldIo<BlockLocate> io) {
+    var blocks = Codecs.list8("blocks", BlockLocate.BLOCKS_MAX, IdCodec.BLOCK);
+    return new BlockLocate(io.field(blocks, BlockLocate::blocks));
   }
 
-  private static void writeLocate(WireWriter writer, BlockLocate locate) {
-    writer.count8("blocks", locate.blocks().size(), BlockLocate.BLOCKS_MAX);
-    locate.blocks().forEach(block -> IdCodec.write(writer, block));
+  private static BlockLocate.Reply locateReply(FieldIo<BlockLocate.Reply> io) {
+    var places = Codecs.list8("places", BlockLocate.BLOCKS_MAX, BlockCodec::place);
+    return new BlockLocate.Reply(io.field(places, BlockLocate.Reply::places));
   }
 
-  private static BlockLocate readLocate(WireReader reader) {
-    int count = reader.count8("blocks", BlockLocate.BLOCKS_MAX, Long.BYTES);
-    List<BlockId> blocks = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      blocks.add(IdCodec.readBlock(reader));
-    }
-    try {
-      return new BlockLocate(blocks);
-    } catch (IllegalArgumentException e) {
-      throw reader.invalid("want a list of blocks", e);
-    }
-  }
-
-  private static void writeLocateReply(WireWriter writer, BlockLocate.Reply reply) {
-    writer.count8("places", reply.places().size(), BlockLocate.BLOCKS_MAX);
-    for (BlockLocate.Place place : reply.places()) {
-      IdCodec.write(writer, place.block());
-      writer.text("file", place.file());
-      writer.u63("offset", place.offset());
-      ChecksumsCodec.write(writer, place.checksums());
-    }
-  }
-
-  private static BlockLocate.Reply readLocateReply(WireReader reader) {
-    int count = reader.count8("places", BlockLocate.BLOCKS_MAX, Long.BYTES);
-    List<BlockLocate.Place> places = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      places.add(
-          new BlockLocate.Place(
-              IdCodec.readBlock(reader),
-              reader.text("file"),
-              reader.u63("offset"),
-              ChecksumsCodec.read(reader)));
-    }
-    return new BlockLocate.Reply(places);
+  private static BlockLocate.Place place(FieldIo<BlockLocate.Place> io) {
+    var checksums = Codec.of(ChecksumsCodec::write, ChecksumsCodec::read);
+    return new BlockLocate.Place(
+        io.field(IdCodec.BLOCK, BlockLocate.Place::block),
+        io.text("file", BlockLocate.Place::file),
+        io.u63("offset", BlockLocate.Place::offset),
+        io.field(checksums, BlockLocate.Place::checksums));
   }
 }

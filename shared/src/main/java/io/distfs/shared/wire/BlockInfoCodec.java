@@ -9,8 +9,12 @@ import java.util.List;
 
 /** Bytes of what the block table says of a block. Stateless. */
 public final class BlockInfoCodec {
-  /** Id, length, checksum, replicas wanted, number of servers, one server. */
-  private static final int BYTES_MIN = Long.BYTES + 2 * Integer.BYTES + 2 + Short.BYTES;
+  /** For what a writer sends, which must not claim another form. */
+  static final Codec<BlockInfo> REPLICATED =
+      Codec.of(BlockInfoCodec::write, reader -> read(reader, 0));
+
+  static final Codec<BlockInfo> ANY_LOCATION =
+      Codec.of(BlockInfoCodec::write, reader -> read(reader, BlockInfoCodec.LOCATED));
 
   /** Set in the byte of wanted replicas if an encoding follows. Older decoders refuse the value. */
   private static final int ENCODED = 0x80;
@@ -20,8 +24,7 @@ public final class BlockInfoCodec {
 
   private BlockInfoCodec() {}
 
-  /** Writes a block. */
-  public static void write(WireWriter writer, BlockInfo info) {
+  private static void write(WireWriter writer, BlockInfo info) {
     IdCodec.write(writer, info.block());
     writer.i32(info.length());
     writer.i32(info.checksum());
@@ -30,12 +33,12 @@ public final class BlockInfoCodec {
         info.replicasWanted()
             | (isLocated ? LOCATED : 0)
             | (info.encoding().isPlain() ? 0 : ENCODED));
-    IdCodec.writeServers(writer, info.servers(), BlockInfo.REPLICAS_MAX);
+    IdCodec.REPLICAS.write(writer, info.servers());
     if (!info.encoding().isPlain()) {
       writeEncoding(writer, info.encoding());
     }
     if (isLocated) {
-      LocationCodec.write(writer, info.location());
+      LocationCodec.LOCATION.write(writer, info.location());
     }
   }
 
@@ -64,51 +67,24 @@ public final class BlockInfoCodec {
     }
   }
 
-  /** Reads a block in any form. */
-  static BlockInfo readLocated(WireReader reader) {
-    return read(reader, LOCATED);
-  }
-
-  /** Reads a replicated block: a writer must not claim another form. */
-  public static BlockInfo read(WireReader reader) {
-    return read(reader, 0);
-  }
-
   private static BlockInfo read(WireReader reader, int locatedFlag) {
     BlockId block = IdCodec.readBlock(reader);
     int length = reader.i32();
     int checksum = reader.i32();
     int replicasWanted = reader.u8();
-    List<ServerId> servers = IdCodec.readServers(reader, BlockInfo.REPLICAS_MAX);
+    List<ServerId> servers = IdCodec.REPLICAS.read(reader);
     BlockEncoding encoding =
         (replicasWanted & ENCODED) == 0 ? BlockEncoding.PLAIN : readEncoding(reader);
     // A flag with a plain encoding stays in the value and is refused: older servers could not read
     // it.
     int wanted = encoding.isPlain() ? replicasWanted : replicasWanted & ~ENCODED;
     Location location =
-        (wanted & locatedFlag) == 0 ? Location.REPLICATED : LocationCodec.read(reader);
+        (wanted & locatedFlag) == 0 ? Location.REPLICATED : LocationCodec.LOCATION.read(reader);
     wanted = location instanceof Location.Replicated ? wanted : wanted & ~LOCATED;
     try {
       return new BlockInfo(block, length, checksum, servers, wanted, encoding, location);
     } catch (IllegalArgumentException e) {
       throw reader.invalid("want a block of the block table", e);
     }
-  }
-
-  /** Writes blocks behind their number. */
-  public static void writeAll(WireWriter writer, List<BlockInfo> blocks, int limit) {
-    writer.count16("blocks", blocks.size(), limit);
-    Decoding.writeAll(writer, blocks, BlockInfoCodec::write);
-  }
-
-  /** Reads blocks behind their number. */
-  public static List<BlockInfo> readAll(WireReader reader, int limit) {
-    int count = reader.count16("blocks", limit, BYTES_MIN);
-    return Decoding.readAll(reader, count, BlockInfoCodec::read);
-  }
-
-  static List<BlockInfo> readAllLocated(WireReader reader, int limit) {
-    return Decoding.readAll(
-        reader, reader.count16("blocks", limit, BYTES_MIN), BlockInfoCodec::readLocated);
   }
 }

@@ -1,70 +1,43 @@
 package io.distfs.shared.wire;
 
+import static io.distfs.shared.wire.Codecs.list16;
+import static io.distfs.shared.wire.IdCodec.CLUSTER;
+import static io.distfs.shared.wire.IdCodec.SERVER;
+import static io.distfs.shared.wire.TimestampCodec.TIME;
+
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.cluster.ServerInfo;
-import io.distfs.shared.error.FsException;
-import io.distfs.shared.fs.BlockInfo;
-import io.distfs.shared.fs.Timestamp;
-import io.distfs.shared.id.ClusterId;
-import io.distfs.shared.id.ServerId;
 import java.util.List;
-import java.util.UUID;
 
 /** Bytes of the cluster map. Stateless. */
 public final class ClusterMapCodec {
-  private static final int UUID_BYTES = 16;
-
-  /** Id, UUID, host of one byte, port, weight, empty label. */
-  private static final int SERVER_BYTES_MIN = 2 + UUID_BYTES + 3 + 2 + 2 + 2;
+  public static final Codec<ClusterMap> MAP = ClusterMapCodec::map;
+  static final Codec<HostPort> ADDRESS =
+      io -> new HostPort(io.text("host", HostPort::host), io.u16(HostPort::port));
 
   private ClusterMapCodec() {}
 
-  /** Writes a map. */
-  public static void write(WireWriter writer, ClusterMap map) {
-    writer.uuid(map.cluster().value());
-    writer.u63("epoch", map.epoch());
-    TimestampCodec.write(writer, map.created());
-    writer.count8("replicas", map.replicas(), BlockInfo.REPLICAS_MAX);
-    writer.count16("servers", map.servers().size(), ClusterMap.SERVERS_MAX);
-    Decoding.writeAll(writer, map.servers(), ClusterMapCodec::writeServer);
+  private static ClusterMap map(FieldIo<ClusterMap> io) {
+    return new ClusterMap(
+        io.field(CLUSTER, ClusterMap::cluster),
+        io.u63("epoch", ClusterMap::epoch),
+        io.field(TIME, ClusterMap::created),
+        io.u8(ClusterMap::replicas),
+        io.field(perServer("servers", ClusterMapCodec::server), ClusterMap::servers));
   }
 
-  /** Reads a map. */
-  public static ClusterMap read(WireReader reader) {
-    ClusterId cluster = new ClusterId(reader.uuid());
-    long epoch = reader.u63("epoch");
-    Timestamp created = TimestampCodec.read(reader);
-    int replicas = reader.u8();
-    int count = reader.count16("servers", ClusterMap.SERVERS_MAX, SERVER_BYTES_MIN);
-    List<ServerInfo> servers = Decoding.readAll(reader, count, ClusterMapCodec::readServer);
-    try {
-      return new ClusterMap(cluster, epoch, created, replicas, servers);
-    } catch (FsException e) {
-      throw reader.invalid("want a cluster map", e);
-    }
+  /** A list with at most one element for each server. */
+  static <V> Codec<List<V>> perServer(String what, Codec<V> element) {
+    return list16(what, ClusterMap.SERVERS_MAX, element);
   }
 
-  private static void writeServer(WireWriter writer, ServerInfo server) {
-    IdCodec.write(writer, server.id());
-    writer.uuid(server.uuid());
-    writer.text("host", server.address().host());
-    writer.u16(server.address().port());
-    writer.u16(server.weight());
-    writer.text("failure domain", server.failureDomain());
-  }
-
-  private static ServerInfo readServer(WireReader reader) {
-    ServerId id = IdCodec.readServer(reader);
-    UUID uuid = reader.uuid();
-    String host = reader.text("host");
-    int port = reader.u16();
-    int weight = reader.u16();
-    String failureDomain = reader.text("failure domain");
-    try {
-      return new ServerInfo(id, uuid, new HostPort(host, port), weight, failureDomain);
-    } catch (FsException e) {
-      throw reader.invalid("want a server of the cluster", e);
-    }
+  private static ServerInfo server(FieldIo<ServerInfo> io) {
+    return new ServerInfo(
+        io.field(SERVER, ServerInfo::id),
+        io.uuid(ServerInfo::uuid),
+        io.field(ADDRESS, ServerInfo::address),
+        io.u16(ServerInfo::weight),
+        io.text("failure domain", ServerInfo::failureDomain));
   }
 }

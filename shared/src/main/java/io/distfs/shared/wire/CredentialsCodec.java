@@ -1,28 +1,21 @@
 package io.distfs.shared.wire;
 
+import static io.distfs.shared.wire.Codecs.list16;
+
 import io.distfs.shared.fs.Credentials;
 import java.util.List;
 
-/** Bytes of who asks: uid, gid, supplementary groups. Stateless. */
-public final class CredentialsCodec {
+/** Bytes of a caller's uid, gid and supplementary groups. Stateless. */
+final class CredentialsCodec {
+  static final Codec<Credentials> CREDENTIALS = CredentialsCodec::credentials;
+
+  private static final Codec<List<Integer>> GROUPS =
+      list16("groups", Credentials.GROUPS_MAX, Codecs.I32);
+
   private CredentialsCodec() {}
 
-  /** Writes credentials. */
-  public static void write(WireWriter writer, Credentials credentials) {
-    writer.i32(credentials.uid());
-    writer.i32(credentials.gid());
-    writer.count16("groups", credentials.groups().size(), Credentials.GROUPS_MAX);
-    for (int group : credentials.groups()) {
-      writer.i32(group);
-    }
-  }
-
-  /** Reads credentials. */
-  public static Credentials read(WireReader reader) {
-    int uid = reader.i32();
-    int gid = reader.i32();
-    int count = reader.count16("groups", Credentials.GROUPS_MAX, Integer.BYTES);
-    List<Integer> groups = Decoding.readAll(reader, count, WireReader::i32);
-    return new Credentials(uid, gid, groups);
+  private static Credentials credentials(FieldIo<Credentials> io) {
+    return new Credentials(
+        io.i32(Credentials::uid), io.i32(Credentials::gid), io.field(GROUPS, Credentials::groups));
   }
 }

@@ -1,86 +1,97 @@
 package io.distfs.shared.wire;
 
+import static io.distfs.shared.wire.Codecs.list16;
+import static io.distfs.shared.wire.IdCodec.BLOCK;
+import static io.distfs.shared.wire.IdCodec.INODE;
+import static io.distfs.shared.wire.IdCodec.REPLICAS;
+import static io.distfs.shared.wire.TimestampCodec.TIME;
+
 import io.distfs.shared.fs.BlockInfo;
+import io.distfs.shared.fs.Segment;
 import io.distfs.shared.message.BlockMerge;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.Mutation.Allocate;
+import io.distfs.shared.message.Mutation.AppendData;
+import io.distfs.shared.message.Mutation.CloneRange;
+import io.distfs.shared.message.Mutation.MergeBlocks;
+import io.distfs.shared.message.Mutation.PunchHole;
+import io.distfs.shared.message.Mutation.RelocateData;
+import io.distfs.shared.message.Mutation.WriteData;
+import java.util.List;
 
-/** Bytes of the mutations that came to a file's data later than the first ones. Stateless. */
+/** Bytes of the mutations that change a file's data. Stateless. */
 final class DataMutationCodec {
+  private static final Codec<List<Segment>> SEGMENTS =
+      list16("segments", Mutation.SEGMENTS_MAX, SegmentCodec.SEGMENT);
+  private static final Codec<List<BlockInfo>> BLOCKS =
+      list16("blocks", Mutation.SEGMENTS_MAX, BlockInfoCodec.REPLICATED);
+
   private DataMutationCodec() {}
 
-  static void write(WireWriter writer, Mutation.AppendData append) {
-    IdCodec.write(writer, append.inode());
-    SegmentCodec.writeAll(writer, append.segments(), Mutation.SEGMENTS_MAX);
-    BlockInfoCodec.writeAll(writer, append.blocks(), Mutation.SEGMENTS_MAX);
-    TimestampCodec.write(writer, append.mtime());
+  static Codec<WriteData> writeData(boolean isConditional) {
+    return io ->
+        new WriteData(
+            io.field(INODE, WriteData::inode),
+            io.field(SEGMENTS, WriteData::segments),
+            io.field(BLOCKS, WriteData::blocks),
+            io.field(TIME, WriteData::mtime),
+            isConditional ? io.present(Codecs.I64, WriteData::replaces) : null);
   }
 
-  static Mutation.AppendData readAppendData(WireReader reader) {
-    return new Mutation.AppendData(
-        IdCodec.readInode(reader),
-        SegmentCodec.readAll(reader, Mutation.SEGMENTS_MAX),
-        BlockInfoCodec.readAll(reader, Mutation.SEGMENTS_MAX),
-        TimestampCodec.read(reader));
+  static AppendData appendData(FieldIo<AppendData> io) {
+    return new AppendData(
+        io.field(INODE, AppendData::inode),
+        io.field(SEGMENTS, AppendData::segments),
+        io.field(BLOCKS, AppendData::blocks),
+        io.field(TIME, AppendData::mtime));
   }
 
-  static void write(WireWriter writer, Mutation.Allocate allocate) {
-    IdCodec.write(writer, allocate.inode());
-    writer.i32(allocate.mode());
-    writer.i64(allocate.offset());
-    writer.i64(allocate.length());
-    writer.u63("spare bytes", allocate.spareBytes());
-    TimestampCodec.write(writer, allocate.mtime());
+  static RelocateData relocateData(FieldIo<RelocateData> io) {
+    return new RelocateData(
+        io.field(INODE, RelocateData::inode),
+        io.i64(RelocateData::expectedVersion),
+        io.field(SEGMENTS, RelocateData::segments),
+        io.field(BLOCKS, RelocateData::blocks));
   }
 
-  static Mutation.Allocate readAllocate(WireReader reader) {
-    return new Mutation.Allocate(
-        IdCodec.readInode(reader),
-        reader.i32(),
-        reader.i64(),
-        reader.i64(),
-        reader.u63("spare bytes"),
-        TimestampCodec.read(reader));
+  static PunchHole punchHole(FieldIo<PunchHole> io) {
+    return new PunchHole(
+        io.field(INODE, PunchHole::inode),
+        io.i64(PunchHole::offset),
+        io.i64(PunchHole::length),
+        io.field(TIME, PunchHole::mtime));
   }
 
-  static void write(WireWriter writer, Mutation.CloneRange clone) {
-    IdCodec.write(writer, clone.source());
-    writer.i64(clone.sourceOffset());
-    IdCodec.write(writer, clone.target());
-    writer.i64(clone.targetOffset());
-    writer.i64(clone.length());
-    TimestampCodec.write(writer, clone.mtime());
+  static Allocate allocate(FieldIo<Allocate> io) {
+    return new Allocate(
+        io.field(INODE, Allocate::inode),
+        io.i32(Allocate::mode),
+        io.i64(Allocate::offset),
+        io.i64(Allocate::length),
+        io.u63("spare bytes", Allocate::spareBytes),
+        io.field(TIME, Allocate::mtime));
   }
 
-  static Mutation.CloneRange readCloneRange(WireReader reader) {
-    return new Mutation.CloneRange(
-        IdCodec.readInode(reader),
-        reader.i64(),
-        IdCodec.readInode(reader),
-        reader.i64(),
-        reader.i64(),
-        TimestampCodec.read(reader));
+  static CloneRange cloneRange(FieldIo<CloneRange> io) {
+    return new CloneRange(
+        io.field(INODE, CloneRange::source),
+        io.i64(CloneRange::sourceOffset),
+        io.field(INODE, CloneRange::target),
+        io.i64(CloneRange::targetOffset),
+        io.i64(CloneRange::length),
+        io.field(TIME, CloneRange::mtime));
   }
 
-  static void writeMerges(WireWriter writer, Mutation.MergeBlocks command) {
-    writer.count16("merges", command.merges().size(), Mutation.MergeBlocks.MERGES_MAX);
-    for (BlockMerge merge : command.merges()) {
-      IdCodec.write(writer, merge.block());
-      IdCodec.write(writer, merge.original());
-      writer.i64(merge.version());
-      IdCodec.writeServers(writer, merge.verified(), BlockInfo.REPLICAS_MAX);
-    }
+  static MergeBlocks mergeBlocks(FieldIo<MergeBlocks> io) {
+    var merges = list16("merges", MergeBlocks.MERGES_MAX, DataMutationCodec::merge);
+    return new MergeBlocks(io.field(merges, MergeBlocks::merges));
   }
 
-  static Mutation.MergeBlocks readMerges(WireReader reader) {
-    int count = reader.count16("merges", Mutation.MergeBlocks.MERGES_MAX, 3 * Long.BYTES);
-    return new Mutation.MergeBlocks(Decoding.readAll(reader, count, DataMutationCodec::readMerge));
-  }
-
-  private static BlockMerge readMerge(WireReader reader) {
+  private static BlockMerge merge(FieldIo<BlockMerge> io) {
     return new BlockMerge(
-        IdCodec.readBlock(reader),
-        IdCodec.readBlock(reader),
-        reader.i64(),
-        IdCodec.readServers(reader, BlockInfo.REPLICAS_MAX));
+        io.field(BLOCK, BlockMerge::block),
+        io.field(BLOCK, BlockMerge::original),
+        io.i64(BlockMerge::version),
+        io.field(REPLICAS, BlockMerge::verified));
   }
 }

@@ -1,52 +1,34 @@
 package io.distfs.shared.wire;
 
+import static io.distfs.shared.wire.Codecs.byName;
+import static io.distfs.shared.wire.Codecs.list16;
+
 import io.distfs.shared.health.ClusterEvent;
 import io.distfs.shared.health.Severity;
-import java.nio.ByteBuffer;
 import java.util.List;
 
-/** Bytes of the response to {@code EVENTS}. The decoder throws EBADMSG. Stateless. */
+/** Bytes of {@code EVENTS}. Stateless. */
 public final class EventCodec {
-  private static final int EVENT_BYTES_MIN = Long.BYTES + 6 * Short.BYTES;
+  /** Bytes behind the digest are ignored, so that a later version can add fields. */
+  public static final WireCodec<Long> DIGEST =
+      new WireCodec<>(
+          digest -> Decoding.encode(digest, WireWriter::i64),
+          bytes -> new WireReader("digest", bytes).i64());
+
+  /** A history, oldest first. */
+  public static final WireCodec<List<ClusterEvent>> EVENTS =
+      WireCodec.of("events", list16("events", ClusterEvent.EVENTS_MAX, EventCodec::event));
 
   private EventCodec() {}
 
-  /** A history, oldest first. */
-  public static ByteBuffer encode(List<ClusterEvent> events) {
-    WireWriter writer = new WireWriter();
-    writer.count16("events", events.size(), ClusterEvent.EVENTS_MAX);
-    for (ClusterEvent event : events) {
-      writer.i64(event.millis());
-      writer.text("kind", event.kind());
-      writer.text("subject", event.subject());
-      writer.u16(event.server());
-      writer.text("host", event.host());
-      writer.text("severity", event.severity().name());
-      writer.text("message", event.message());
-    }
-    return writer.toBuffer();
-  }
-
-  /** Reverses {@link #encode}. */
-  public static List<ClusterEvent> decode(ByteBuffer bytes) {
-    return Decoding.decode(
-        "events",
-        bytes,
-        reader ->
-            Decoding.readAll(
-                reader,
-                reader.count16("events", ClusterEvent.EVENTS_MAX, EVENT_BYTES_MIN),
-                EventCodec::read));
-  }
-
-  private static ClusterEvent read(WireReader reader) {
+  private static ClusterEvent event(FieldIo<ClusterEvent> io) {
     return new ClusterEvent(
-        reader.i64(),
-        reader.text("kind"),
-        reader.text("subject"),
-        reader.u16(),
-        reader.text("host"),
-        MaintenanceCodec.readName(reader, Severity.class),
-        reader.text("message"));
+        io.i64(ClusterEvent::millis),
+        io.text("kind", ClusterEvent::kind),
+        io.text("subject", ClusterEvent::subject),
+        io.u16(ClusterEvent::server),
+        io.text("host", ClusterEvent::host),
+        io.field(byName(Severity.class), ClusterEvent::severity),
+        io.text("message", ClusterEvent::message));
   }
 }

@@ -1,14 +1,30 @@
 package io.distfs.shared.wire;
 
+import io.distfs.shared.fs.BlockInfo;
+import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.id.BlockId;
+import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.id.SessionId;
+import io.distfs.shared.key.KeyId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Bytes of identifiers: eight each, a server's two. Stateless. */
+/** Bytes of identifiers. Stateless. */
 public final class IdCodec {
+  public static final Codec<InodeId> INODE = Codec.of(IdCodec::write, IdCodec::readInode);
+  public static final Codec<SessionId> SESSION = Codec.of(IdCodec::write, IdCodec::readSession);
+  public static final Codec<ServerId> SERVER = Codec.of(IdCodec::write, IdCodec::readServer);
+  static final Codec<BlockId> BLOCK = Codec.of(IdCodec::write, IdCodec::readBlock);
+  static final Codec<ClusterId> CLUSTER = io -> new ClusterId(io.uuid(ClusterId::value));
+  static final Codec<ByteString> SHA256 = Codecs.fixedBytes(KeyId.BYTES);
+  static final Codec<KeyId> KEY = io -> new KeyId(io.field(SHA256, KeyId::sha256));
+
+  /** The servers of one block. */
+  static final Codec<List<ServerId>> REPLICAS =
+      Codecs.list8("servers", BlockInfo.REPLICAS_MAX, SERVER);
+
   private static final int NO_SERVER = 0;
 
   private IdCodec() {}
@@ -50,35 +66,21 @@ public final class IdCodec {
 
   /** Reads a server's id; 0 is refused. */
   public static ServerId readServer(WireReader reader) {
-    ServerId server = readServerOrNull(reader);
-    if (server == null) {
+    int value = reader.u16();
+    if (value == NO_SERVER) {
       throw reader.invalid("server: want 1.." + ServerId.VALUE_MAX + ", have 0", null);
     }
-    return server;
+    return new ServerId(value);
   }
 
-  /** Writes a server's id, or 0 for none. */
-  public static void writeOrNull(WireWriter writer, @Nullable ServerId server) {
-    writer.u16(server == null ? NO_SERVER : server.value());
-  }
-
-  /** Reads a server's id, null for 0. */
-  public static @Nullable ServerId readServerOrNull(WireReader reader) {
-    int value = reader.u16();
+  /** A server's id, or 0 for none. */
+  static <T> @Nullable ServerId serverOrNull(
+      FieldIo<T> io, FieldIo.NullableAccessor<T, ServerId> accessor) {
+    int value = io.u16(whole -> valueOrZero(accessor.get(whole)));
     return value == NO_SERVER ? null : new ServerId(value);
   }
 
-  /** Writes servers behind their number. */
-  public static void writeServers(WireWriter writer, List<ServerId> servers, int limit) {
-    writer.count8("servers", servers.size(), limit);
-    for (ServerId server : servers) {
-      write(writer, server);
-    }
-  }
-
-  /** Reads servers behind their number. */
-  public static List<ServerId> readServers(WireReader reader, int limit) {
-    int count = reader.count8("servers", limit, Short.BYTES);
-    return Decoding.readAll(reader, count, IdCodec::readServer);
+  private static int valueOrZero(@Nullable ServerId server) {
+    return server == null ? NO_SERVER : server.value();
   }
 }

@@ -74,7 +74,7 @@ public final class LayoutAttribute {
     FileMap map = fitting(whole);
     List<Segment> segments = map.segments().stream().map(LayoutAttribute::blank).toList();
     ByteBuffer answer =
-        AnswerCodec.encode(
+        AnswerCodec.MESSAGE.encode(
             new Answer.Map(new FileMap(map.attributes(), segments, map.blocks(), map.end())));
     byte[] bytes = new byte[answer.remaining()];
     answer.get(bytes);
@@ -112,7 +112,7 @@ public final class LayoutAttribute {
   public static FileMap decode(byte[] value) {
     try (InflaterInputStream in = new InflaterInputStream(new ByteArrayInputStream(value))) {
       byte[] bytes = in.readNBytes(BYTES_MAX);
-      if (AnswerCodec.decode(ByteBuffer.wrap(bytes)) instanceof Answer.Map answer) {
+      if (AnswerCodec.MESSAGE.decode(ByteBuffer.wrap(bytes)) instanceof Answer.Map answer) {
         return answer.map();
       }
     } catch (IOException e) {

@@ -1,69 +1,69 @@
 package io.distfs.shared.wire;
 
+import static io.distfs.shared.wire.IdCodec.BLOCK;
+import static io.distfs.shared.wire.IdCodec.CLUSTER;
+import static io.distfs.shared.wire.IdCodec.SERVER;
+
 import io.distfs.shared.fs.Location;
+import io.distfs.shared.fs.Location.Coded;
+import io.distfs.shared.fs.Location.Replicated;
+import io.distfs.shared.fs.Location.Shard;
+import io.distfs.shared.fs.Location.Stored;
+import io.distfs.shared.fs.ObjectId;
 import io.distfs.shared.fs.StorageClass;
 import io.distfs.shared.fs.Stripe;
+import io.distfs.shared.fs.Stripe.Member;
 import io.distfs.shared.id.BlockId;
+import java.util.List;
 
 /** Bytes of a {@link Location}. Stateless. */
 final class LocationCodec {
-  private static final int REPLICATED = 0;
-  private static final int CODED = 4;
-  private static final int SHARD = 5;
-  private static final int STORED = 6;
+  static final Union<Location> LOCATION =
+      Union.of("location", Location.class)
+          .add(0, Replicated.class, _ -> new Replicated())
+          .add(4, Coded.class, io -> new Coded(io.field(LocationCodec::stripe, Coded::stripe)))
+          .add(5, Shard.class, io -> new Shard(io.field(LocationCodec::stripe, Shard::stripe)))
+          .add(6, Stored.class, LocationCodec::stored)
+          .build();
 
   private LocationCodec() {}
 
-  static void write(WireWriter writer, Location location) {
-    switch (location) {
-      case Location.Replicated _ -> writer.u8(REPLICATED);
-      case Location.Coded(Stripe stripe) -> write(writer, CODED, stripe);
-      case Location.Shard(Stripe stripe) -> write(writer, SHARD, stripe);
-      case Location.Stored stored -> StoreCodec.write(writer, STORED, stored);
-    }
+  private static Stripe stripe(FieldIo<Stripe> io) {
+    BlockId parent = io.field(BLOCK, Stripe::parent);
+    BlockId first = io.field(BLOCK, Stripe::first);
+    StorageClass.Coded code = io.field(LocationCodec::code, Stripe::code);
+    int shardBytes = io.i32(Stripe::shardBytes);
+    Codec<Member> member = LocationCodec::member;
+    // The code gives their number, so they have no count.
+    Codec<List<Member>> members =
+        Codec.of(
+            (writer, all) -> Decoding.writeAll(writer, all, member::write),
+            reader -> Decoding.readAll(reader, code.shards(), member::read));
+    return new Stripe(parent, first, code, shardBytes, io.field(members, Stripe::members));
   }
 
-  private static void write(WireWriter writer, int tag, Stripe stripe) {
-    writer.u8(tag);
-    IdCodec.write(writer, stripe.parent());
-    IdCodec.write(writer, stripe.first());
-    writer.u8(stripe.code().data());
-    writer.u8(stripe.code().parity());
-    writer.i32(stripe.shardBytes());
-    for (Stripe.Member member : stripe.members()) {
-      IdCodec.write(writer, member.server());
-      writer.i32(member.checksum());
-      writer.flag(member.isBad());
-    }
+  private static StorageClass.Coded code(FieldIo<StorageClass.Coded> io) {
+    return new StorageClass.Coded(
+        io.u8(StorageClass.Coded::data), io.u8(StorageClass.Coded::parity));
   }
 
-  static Location read(WireReader reader) {
-    int tag = reader.u8();
-    try {
-      return switch (tag) {
-        case REPLICATED -> Location.REPLICATED;
-        case CODED -> new Location.Coded(readStripe(reader));
-        case SHARD -> new Location.Shard(readStripe(reader));
-        case STORED -> StoreCodec.readStored(reader);
-        default -> throw reader.unknown("location", tag);
-      };
-    } catch (IllegalArgumentException e) {
-      throw reader.invalid("want the location of a block", e);
-    }
+  private static Member member(FieldIo<Member> io) {
+    return new Member(
+        io.field(SERVER, Member::server), io.i32(Member::checksum), io.flag("bad", Member::isBad));
   }
 
-  private static Stripe readStripe(WireReader reader) {
-    BlockId parent = IdCodec.readBlock(reader);
-    BlockId first = IdCodec.readBlock(reader);
-    var code = new StorageClass.Coded(reader.u8(), reader.u8());
-    return new Stripe(
-        parent,
-        first,
-        code,
-        reader.i32(),
-        Decoding.readAll(
-            reader,
-            code.shards(),
-            each -> new Stripe.Member(IdCodec.readServer(each), each.i32(), each.flag("bad"))));
+  static Stored stored(FieldIo<Stored> io) {
+    return new Stored(
+        io.field(StoreCodec.STORE_ID, Stored::store),
+        io.field(LocationCodec::object, Stored::object),
+        io.flag("bad", Stored::isBad));
+  }
+
+  private static ObjectId object(FieldIo<ObjectId> io) {
+    return new ObjectId(
+        io.field(CLUSTER, ObjectId::cluster),
+        io.field(BLOCK, ObjectId::block),
+        io.u63("ticket", ObjectId::ticket),
+        io.i64(ObjectId::salt));
   }
 }

@@ -1,197 +1,73 @@
 package io.distfs.shared.wire;
 
-import io.distfs.shared.error.FsException;
+import static io.distfs.shared.wire.Codecs.numbered;
+import static io.distfs.shared.wire.IdCodec.INODE;
+import static io.distfs.shared.wire.IdCodec.SESSION;
+
 import io.distfs.shared.fs.FileLock;
 import io.distfs.shared.message.AwaitLock;
+import io.distfs.shared.message.AwaitLock.Verdict;
 import io.distfs.shared.message.HeldLock;
-import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.Mutation.SetLock;
+import io.distfs.shared.message.Mutation.UnlockOwner;
 import io.distfs.shared.message.WithdrawLock;
-import java.nio.ByteBuffer;
-import org.jspecify.annotations.Nullable;
+import java.util.List;
 
 /** Bytes of locks and of the messages that wait for them. Stateless. */
 public final class LockCodec {
-  private static final int FLOCK = 1;
-  private static final int RECORD = 2;
+  public static final Codec<FileLock> LOCK = LockCodec::lock;
+  public static final Codec<HeldLock> HELD =
+      io -> new HeldLock(io.field(SESSION, HeldLock::session), io.field(LOCK, HeldLock::lock));
 
-  private static final int SHARED = 1;
-  private static final int EXCLUSIVE = 2;
-  private static final int UNLOCK = 3;
+  public static final WireCodec<AwaitLock> AWAIT =
+      WireCodec.of("wait for a lock", LockCodec::await);
+  public static final WireCodec<Verdict> VERDICT =
+      WireCodec.of(
+          "verdict on a wait",
+          numbered("verdict", 1, List.of(Verdict.FREE, Verdict.WAITING, Verdict.DEADLOCK)));
+  public static final WireCodec<WithdrawLock> WITHDRAW =
+      WireCodec.of("end of a wait", LockCodec::withdraw);
 
-  private static final int FREE = 1;
-  private static final int WAITING = 2;
-  private static final int DEADLOCK = 3;
+  private static final Codec<FileLock.Kind> KIND =
+      numbered("kind of lock", 1, List.of(FileLock.Kind.FLOCK, FileLock.Kind.RECORD));
+  private static final Codec<FileLock.Mode> MODE =
+      numbered(
+          "mode of lock",
+          1,
+          List.of(FileLock.Mode.SHARED, FileLock.Mode.EXCLUSIVE, FileLock.Mode.UNLOCK));
 
   private LockCodec() {}
 
-  /** One lock. */
-  public static void write(WireWriter writer, FileLock lock) {
-    writer.u8(
-        switch (lock.kind()) {
-          case FLOCK -> FLOCK;
-          case RECORD -> RECORD;
-        });
-    writer.u8(
-        switch (lock.mode()) {
-          case SHARED -> SHARED;
-          case EXCLUSIVE -> EXCLUSIVE;
-          case UNLOCK -> UNLOCK;
-        });
-    writer.u63("lock start", lock.start());
-    writer.u63("lock end", lock.end());
-    writer.i64(lock.owner());
-    writer.i32(lock.pid());
-  }
-
-  /** One lock. */
-  public static FileLock read(WireReader reader) {
-    FileLock.Kind kind = readKind(reader);
-    FileLock.Mode mode = readMode(reader);
-    long start = reader.u63("lock start");
-    long end = reader.u63("lock end");
+  private static FileLock lock(FieldIo<FileLock> io) {
+    FileLock.Kind kind = io.field(KIND, FileLock::kind);
+    FileLock.Mode mode = io.field(MODE, FileLock::mode);
+    long start = io.u63("lock start", FileLock::start);
+    long end = io.u63("lock end", FileLock::end);
     if (end < start) {
-      throw reader.invalid("lock end: want " + start + " or more, have " + end, null);
+      io.rejectIfReading("lock end: want " + start + " or more, have " + end);
     }
-    return new FileLock(kind, mode, start, end, reader.i64(), reader.i32());
+    return new FileLock(kind, mode, start, end, io.i64(FileLock::owner), io.i32(FileLock::pid));
   }
 
-  private static FileLock.Kind readKind(WireReader reader) {
-    int tag = reader.u8();
-    return switch (tag) {
-      case FLOCK -> FileLock.Kind.FLOCK;
-      case RECORD -> FileLock.Kind.RECORD;
-      default -> throw reader.unknown("kind of lock", tag);
-    };
+  static SetLock setLock(FieldIo<SetLock> io) {
+    return new SetLock(io.field(INODE, SetLock::inode), io.field(LOCK, SetLock::lock));
   }
 
-  private static FileLock.Mode readMode(WireReader reader) {
-    int tag = reader.u8();
-    return switch (tag) {
-      case SHARED -> FileLock.Mode.SHARED;
-      case EXCLUSIVE -> FileLock.Mode.EXCLUSIVE;
-      case UNLOCK -> FileLock.Mode.UNLOCK;
-      default -> throw reader.unknown("mode of lock", tag);
-    };
+  static UnlockOwner unlockOwner(FieldIo<UnlockOwner> io) {
+    return new UnlockOwner(io.field(INODE, UnlockOwner::inode), io.i64(UnlockOwner::owner));
   }
 
-  public static void write(WireWriter writer, HeldLock held) {
-    IdCodec.write(writer, held.session());
-    write(writer, held.lock());
+  private static AwaitLock await(FieldIo<AwaitLock> io) {
+    return new AwaitLock(
+        io.field(SESSION, AwaitLock::session),
+        io.u63("number of the wait", AwaitLock::number),
+        io.field(INODE, AwaitLock::inode),
+        io.field(LOCK, AwaitLock::lock));
   }
 
-  public static HeldLock readHeld(WireReader reader) {
-    return new HeldLock(IdCodec.readSession(reader), read(reader));
-  }
-
-  static void writeOrNull(WireWriter writer, @Nullable HeldLock held) {
-    writer.flag(held != null);
-    if (held != null) {
-      write(writer, held);
-    }
-  }
-
-  static @Nullable HeldLock readOrNull(WireReader reader) {
-    return reader.flag("lock present") ? readHeld(reader) : null;
-  }
-
-  static void write(WireWriter writer, Mutation.SetLock set) {
-    IdCodec.write(writer, set.inode());
-    write(writer, set.lock());
-  }
-
-  static Mutation.SetLock readSetLock(WireReader reader) {
-    return new Mutation.SetLock(IdCodec.readInode(reader), read(reader));
-  }
-
-  static void write(WireWriter writer, Mutation.UnlockOwner unlock) {
-    IdCodec.write(writer, unlock.inode());
-    writer.i64(unlock.owner());
-  }
-
-  static Mutation.UnlockOwner readUnlockOwner(WireReader reader) {
-    return new Mutation.UnlockOwner(IdCodec.readInode(reader), reader.i64());
-  }
-
-  /** A wait as a message. */
-  public static ByteBuffer encodeAwait(AwaitLock await) {
-    return Decoding.encode(
-        await,
-        (writer, value) -> {
-          IdCodec.write(writer, value.session());
-          writer.u63("number of the wait", value.number());
-          IdCodec.write(writer, value.inode());
-          write(writer, value.lock());
-        });
-  }
-
-  /**
-   * The wait of a message.
-   *
-   * @throws FsException EBADMSG if the bytes are not one
-   */
-  public static AwaitLock decodeAwait(ByteBuffer bytes) {
-    return Decoding.decode(
-        "wait for a lock",
-        bytes,
-        reader ->
-            new AwaitLock(
-                IdCodec.readSession(reader),
-                reader.u63("number of the wait"),
-                IdCodec.readInode(reader),
-                read(reader)));
-  }
-
-  /** What the leader says to a wait, as a message. */
-  public static ByteBuffer encodeVerdict(AwaitLock.Verdict verdict) {
-    return Decoding.encode(
-        verdict,
-        (writer, value) ->
-            writer.u8(
-                switch (value) {
-                  case FREE -> FREE;
-                  case WAITING -> WAITING;
-                  case DEADLOCK -> DEADLOCK;
-                }));
-  }
-
-  /**
-   * The verdict of a message.
-   *
-   * @throws FsException EBADMSG if the bytes are not one
-   */
-  public static AwaitLock.Verdict decodeVerdict(ByteBuffer bytes) {
-    return Decoding.decode("verdict on a wait", bytes, LockCodec::readVerdict);
-  }
-
-  private static AwaitLock.Verdict readVerdict(WireReader reader) {
-    int tag = reader.u8();
-    return switch (tag) {
-      case FREE -> AwaitLock.Verdict.FREE;
-      case WAITING -> AwaitLock.Verdict.WAITING;
-      case DEADLOCK -> AwaitLock.Verdict.DEADLOCK;
-      default -> throw reader.unknown("verdict", tag);
-    };
-  }
-
-  /** The end of a wait as a message. */
-  public static ByteBuffer encodeWithdraw(WithdrawLock withdraw) {
-    return Decoding.encode(
-        withdraw,
-        (writer, value) -> {
-          IdCodec.write(writer, value.session());
-          writer.u63("number of the wait", value.number());
-        });
-  }
-
-  /**
-   * The end of a wait of a message.
-   *
-   * @throws FsException EBADMSG if the bytes are not one
-   */
-  public static WithdrawLock decodeWithdraw(ByteBuffer bytes) {
-    return Decoding.decode(
-        "end of a wait",
-        bytes,
-        reader -> new WithdrawLock(IdCodec.readSession(reader), reader.u63("number of the wait")));
+  private static WithdrawLock withdraw(FieldIo<WithdrawLock> io) {
+    return new WithdrawLock(
+        io.field(SESSION, WithdrawLock::session),
+        io.u63("number of the wait", WithdrawLock::number));
   }
 }

@@ -1,35 +1,25 @@
 package io.distfs.shared.wire;
 
+import static io.distfs.shared.wire.Codecs.bytes32;
+import static io.distfs.shared.wire.Codecs.list8;
+
 import io.distfs.shared.fs.ByteString;
-import io.distfs.shared.message.Answer;
+import io.distfs.shared.message.Answer.LostFiles;
+import io.distfs.shared.message.Query.ListLostFiles;
 
 /** The fields of {@code ListLostFiles} and its response. Stateless. */
 final class LostFilesCodec {
-  private static final int POSITION_BYTES_MAX = 1024;
+  private static final Codec<ByteString> POSITION = bytes32("position", 1024);
 
   private LostFilesCodec() {}
 
-  static void write(WireWriter writer, Answer.LostFiles page) {
-    writer.count8("paths", page.paths().size(), Answer.LostFiles.PATHS_MAX);
-    page.paths()
-        .forEach(path -> BytesCodec.write(writer, "path", path, WireLimits.ANSWER_BYTES_MAX));
-    writePosition(writer, page.position());
+  static ListLostFiles query(FieldIo<ListLostFiles> io) {
+    return new ListLostFiles(io.field(POSITION, ListLostFiles::position));
   }
 
-  static Answer.LostFiles read(WireReader reader) {
-    return new Answer.LostFiles(
-        Decoding.readAll(
-            reader,
-            reader.count8("paths", Answer.LostFiles.PATHS_MAX, Integer.BYTES),
-            each -> BytesCodec.read(each, "path", WireLimits.ANSWER_BYTES_MAX)),
-        readPosition(reader));
-  }
-
-  static void writePosition(WireWriter writer, ByteString position) {
-    BytesCodec.write(writer, "position", position, POSITION_BYTES_MAX);
-  }
-
-  static ByteString readPosition(WireReader reader) {
-    return BytesCodec.read(reader, "position", POSITION_BYTES_MAX);
+  static LostFiles page(FieldIo<LostFiles> io) {
+    var paths = list8("paths", LostFiles.PATHS_MAX, bytes32("path", WireLimits.ANSWER_BYTES_MAX));
+    return new LostFiles(
+        io.field(paths, LostFiles::paths), io.field(POSITION, LostFiles::position));
   }
 }

@@ -1,208 +1,83 @@
 package io.distfs.shared.wire;
 
-import io.distfs.shared.cluster.ClusterMap;
+import static io.distfs.shared.wire.ClusterMapCodec.ADDRESS;
+import static io.distfs.shared.wire.IdCodec.KEY;
+import static io.distfs.shared.wire.IdCodec.SERVER;
+import static io.distfs.shared.wire.IdCodec.SHA256;
+
 import io.distfs.shared.cluster.HostPort;
-import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.key.KeyId;
 import io.distfs.shared.message.MemberChange;
-import io.distfs.shared.message.Mutation;
-import io.distfs.shared.message.WaitingServer;
-import java.nio.ByteBuffer;
-import java.util.List;
+import io.distfs.shared.message.MemberChange.Join;
+import io.distfs.shared.message.MemberChange.KeepSessions;
+import io.distfs.shared.message.MemberChange.LogEnd;
+import io.distfs.shared.message.MemberChange.Move;
+import io.distfs.shared.message.MemberChange.NoteLogs;
+import io.distfs.shared.message.MemberChange.Pair;
+import io.distfs.shared.message.MemberChange.Remove;
+import io.distfs.shared.message.MemberChange.SetCopies;
+import io.distfs.shared.message.MemberChange.ShownToken;
+import io.distfs.shared.message.Mutation.AdmitServer;
 import java.util.UUID;
 
-/** Bytes of what has to do with servers that come into the cluster. Stateless. */
+/** Bytes of the changes of the cluster's membership. Stateless. */
 public final class MemberCodec {
-  private static final int JOIN = 1;
-  private static final int PAIR = 2;
-  private static final int SET_COPIES = 3;
-  private static final int MOVE = 4;
-  private static final int NOTE_LOGS = 5;
-  private static final int KEEP_SESSIONS = 6;
-  private static final int REMOVE = 7;
+  public static final WireCodec<AdmitServer> ADMIT =
+      WireCodec.of("request to be admitted", MemberCodec::admitServer);
 
-  private static final int LOG_END_BYTES = 2 + Long.BYTES;
+  /** The response to {@link #ADMIT}. */
+  public static final WireCodec<ServerId> NUMBER = WireCodec.of("number of a server", SERVER);
 
-  private static final int TOKEN = 1;
-  private static final int REPLACES = 2;
-
-  /** Number, host of one letter, port, the other's number, reason. */
-  private static final int WAITING_BYTES_MIN = 2 + 3 + 2 + 2 + 1;
+  static final Union<MemberChange> CHANGE =
+      Union.of("change of servers", MemberChange.class)
+          .add(1, Join.class, MemberCodec::join)
+          .add(2, Pair.class, _ -> new Pair())
+          .add(3, SetCopies.class, io -> new SetCopies(io.u8(SetCopies::copies)))
+          .add(4, Move.class, MemberCodec::move)
+          .add(5, NoteLogs.class, MemberCodec::noteLogs)
+          .add(6, KeepSessions.class, MemberCodec::keepSessions)
+          .add(7, Remove.class, io -> new Remove(io.field(SERVER, Remove::server)))
+          .build();
 
   private MemberCodec() {}
 
-  /** A server's request to be admitted. */
-  public static ByteBuffer encode(Mutation.AdmitServer wish) {
-    return Decoding.encode(wish, MemberCodec::write);
+  static AdmitServer admitServer(FieldIo<AdmitServer> io) {
+    return new AdmitServer(io.uuid(AdmitServer::folder), io.field(ADDRESS, AdmitServer::address));
   }
 
-  /**
-   * The request of a message.
-   *
-   * @throws FsException EBADMSG if the bytes are not one
-   */
-  public static Mutation.AdmitServer decode(ByteBuffer bytes) {
-    return Decoding.decode("request to be admitted", bytes, MemberCodec::readAdmitServer);
+  private static Join join(FieldIo<Join> io) {
+    KeyId key = io.field(KEY, Join::key);
+    UUID folder = io.uuid(Join::folder);
+    HostPort here = io.field(ADDRESS, Join::here);
+    HostPort address = io.field(ADDRESS, Join::address);
+    String machine = io.text("machine", Join::machine);
+    return io.tagged(
+        fields -> {
+          ShownToken token = fields.optional(1, "token", MemberCodec::token, Join::token);
+          ServerId replaces = fields.optional(2, "replaced server", SERVER, Join::replaces);
+          return new Join(token, key, folder, here, address, machine, replaces);
+        });
   }
 
-  /** The number that a server has got. */
-  public static ByteBuffer encodeNumber(ServerId number) {
-    return Decoding.encode(number, IdCodec::write);
+  private static ShownToken token(FieldIo<ShownToken> io) {
+    return new ShownToken(io.i32(ShownToken::number), io.field(SHA256, ShownToken::secretSha256));
   }
 
-  /**
-   * The number in the answer to a request to be admitted.
-   *
-   * @throws FsException EBADMSG if the bytes are not that
-   */
-  public static ServerId decodeNumber(ByteBuffer bytes) {
-    return Decoding.decode("number of a server", bytes, IdCodec::readServer);
+  private static Move move(FieldIo<Move> io) {
+    return new Move(io.field(SERVER, Move::server), io.field(ADDRESS, Move::here));
   }
 
-  static void write(WireWriter writer, Mutation.AdmitServer wish) {
-    writer.uuid(wish.folder());
-    write(writer, wish.address());
+  private static NoteLogs noteLogs(FieldIo<NoteLogs> io) {
+    return new NoteLogs(
+        io.field(ClusterMapCodec.perServer("servers", MemberCodec::logEnd), NoteLogs::ends));
   }
 
-  static Mutation.AdmitServer readAdmitServer(WireReader reader) {
-    return new Mutation.AdmitServer(reader.uuid(), readAddress(reader));
+  private static LogEnd logEnd(FieldIo<LogEnd> io) {
+    return new LogEnd(io.field(SERVER, LogEnd::server), io.u63("log index", LogEnd::index));
   }
 
-  static void write(WireWriter writer, MemberChange change) {
-    switch (change) {
-      case MemberChange.Join join -> {
-        writer.u8(JOIN);
-        AccessCodec.write(writer, join.key());
-        writer.uuid(join.folder());
-        write(writer, join.here());
-        write(writer, join.address());
-        writer.text("machine", join.machine());
-        writeOptional(writer, join);
-      }
-      case MemberChange.Pair _ -> writer.u8(PAIR);
-      case MemberChange.SetCopies set -> {
-        writer.u8(SET_COPIES);
-        writer.u8(set.copies());
-      }
-      case MemberChange.Move move -> {
-        writer.u8(MOVE);
-        IdCodec.write(writer, move.server());
-        write(writer, move.here());
-      }
-      case MemberChange.Remove remove -> {
-        writer.u8(REMOVE);
-        IdCodec.write(writer, remove.server());
-      }
-      case MemberChange.KeepSessions keep -> {
-        writer.u8(KEEP_SESSIONS);
-        writer.u63("milliseconds", keep.millis());
-      }
-      case MemberChange.NoteLogs note -> {
-        writer.u8(NOTE_LOGS);
-        writer.count16("servers", note.ends().size(), ClusterMap.SERVERS_MAX);
-        for (MemberChange.LogEnd end : note.ends()) {
-          IdCodec.write(writer, end.server());
-          writer.u63("log index", end.index());
-        }
-      }
-    }
-  }
-
-  private static void writeOptional(WireWriter writer, MemberChange.Join join) {
-    TaggedFields fields = new TaggedFields();
-    MemberChange.ShownToken token = join.token();
-    if (token != null) {
-      fields.put(
-          TOKEN,
-          field -> {
-            field.i32(token.number());
-            AccessCodec.writeHash(field, token.secretSha256());
-          });
-    }
-    ServerId replaces = join.replaces();
-    if (replaces != null) {
-      fields.put(REPLACES, field -> IdCodec.write(field, replaces));
-    }
-    fields.write(writer);
-  }
-
-  static MemberChange readChange(WireReader reader) {
-    int tag = reader.u8();
-    return switch (tag) {
-      case JOIN -> readJoin(reader);
-      case PAIR -> new MemberChange.Pair();
-      case SET_COPIES -> new MemberChange.SetCopies(reader.u8());
-      case MOVE -> new MemberChange.Move(IdCodec.readServer(reader), readAddress(reader));
-      case REMOVE -> new MemberChange.Remove(IdCodec.readServer(reader));
-      case KEEP_SESSIONS -> new MemberChange.KeepSessions(reader.u63("milliseconds"));
-      case NOTE_LOGS -> {
-        int count = reader.count16("servers", ClusterMap.SERVERS_MAX, LOG_END_BYTES);
-        yield new MemberChange.NoteLogs(
-            Decoding.readAll(
-                reader,
-                count,
-                each -> new MemberChange.LogEnd(IdCodec.readServer(each), each.u63("log index"))));
-      }
-      default -> throw reader.unknown("change of servers", tag);
-    };
-  }
-
-  private static MemberChange.Join readJoin(WireReader reader) {
-    KeyId key = AccessCodec.readKey(reader);
-    UUID folder = reader.uuid();
-    HostPort here = readAddress(reader);
-    HostPort address = readAddress(reader);
-    String machine = reader.text("machine");
-    TaggedFields fields = TaggedFields.read(reader);
-    return new MemberChange.Join(
-        fields.get(
-            "token",
-            TOKEN,
-            field -> new MemberChange.ShownToken(field.i32(), AccessCodec.readHash(field))),
-        key,
-        folder,
-        here,
-        address,
-        machine,
-        fields.get("replaced server", REPLACES, IdCodec::readServer));
-  }
-
-  static void writeWaiting(WireWriter writer, List<WaitingServer> servers) {
-    writer.count16("servers that wait", servers.size(), ClusterMap.SERVERS_MAX);
-    for (WaitingServer server : servers) {
-      IdCodec.write(writer, server.server());
-      write(writer, server.address());
-      IdCodec.writeOrNull(writer, server.replaces());
-      writer.u8(server.reason().number());
-    }
-  }
-
-  static List<WaitingServer> readWaiting(WireReader reader) {
-    int count = reader.count16("servers that wait", ClusterMap.SERVERS_MAX, WAITING_BYTES_MIN);
-    return Decoding.readAll(
-        reader,
-        count,
-        each ->
-            new WaitingServer(
-                IdCodec.readServer(each),
-                readAddress(each),
-                IdCodec.readServerOrNull(each),
-                WaitingServer.Reason.of(each.u8())));
-  }
-
-  static void write(WireWriter writer, HostPort address) {
-    writer.text("host", address.host());
-    writer.u16(address.port());
-  }
-
-  static HostPort readAddress(WireReader reader) {
-    String host = reader.text("host");
-    int port = reader.u16();
-    try {
-      return new HostPort(host, port);
-    } catch (FsException e) {
-      throw reader.invalid("want an address", e);
-    }
+  private static KeepSessions keepSessions(FieldIo<KeepSessions> io) {
+    return new KeepSessions(io.u63("milliseconds", KeepSessions::millis));
   }
 }

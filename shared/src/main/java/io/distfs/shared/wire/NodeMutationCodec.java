@@ -1,174 +1,115 @@
 package io.distfs.shared.wire;
 
-import io.distfs.shared.message.Mutation;
+import static io.distfs.shared.wire.BytesCodec.NAME;
+import static io.distfs.shared.wire.Codecs.bytes32;
+import static io.distfs.shared.wire.CredentialsCodec.CREDENTIALS;
+import static io.distfs.shared.wire.IdCodec.INODE;
 
-/** Bytes of the mutations that make, move and remove names. Stateless. */
+import io.distfs.shared.fs.ByteString;
+import io.distfs.shared.message.Mutation.Link;
+import io.distfs.shared.message.Mutation.MakeNode;
+import io.distfs.shared.message.Mutation.MakeUnnamed;
+import io.distfs.shared.message.Mutation.RemoveDirectory;
+import io.distfs.shared.message.Mutation.Rename;
+import io.distfs.shared.message.Mutation.RenameWithWhiteout;
+import io.distfs.shared.message.Mutation.Unlink;
+import java.util.function.ToLongFunction;
+
+/** Bytes of the mutations that create, move and remove directory entries. Stateless. */
 final class NodeMutationCodec {
   private static final int UMASK_MAX = 0777;
+  private static final Codec<Integer> MODE = Codec.of(WireWriter::i32, AttributesCodec::readMode);
+  private static final Codec<ByteString> TARGET =
+      bytes32("link target", WireLimits.TARGET_BYTES_MAX);
 
   private NodeMutationCodec() {}
 
-  static void write(WireWriter writer, Mutation.MakeNode make) {
-    IdCodec.write(writer, make.parent());
-    BytesCodec.write(writer, make.name());
-    IdCodec.write(writer, make.inode());
-    writer.i32(make.mode());
-    writer.i64(make.rdev());
-    BytesCodec.write(writer, "link target", make.target(), WireLimits.TARGET_BYTES_MAX);
-    CredentialsCodec.write(writer, make.credentials());
-    writer.flag(make.exclusive());
-    if (make.umask() != 0) {
-      writer.i32(make.umask());
-    }
+  static Codec<MakeNode> makeNode(boolean hasUmask) {
+    return io ->
+        new MakeNode(
+            io.field(INODE, MakeNode::parent),
+            io.field(NAME, MakeNode::name),
+            io.field(INODE, MakeNode::inode),
+            io.field(MODE, MakeNode::mode),
+            io.i64(MakeNode::rdev),
+            io.field(TARGET, MakeNode::target),
+            io.field(CREDENTIALS, MakeNode::credentials),
+            io.flag("exclusive", MakeNode::exclusive),
+            hasUmask ? umask(io) : 0);
   }
 
-  static Mutation.MakeNode readMakeNode(WireReader reader) {
-    return new Mutation.MakeNode(
-        IdCodec.readInode(reader),
-        BytesCodec.readName(reader),
-        IdCodec.readInode(reader),
-        AttributesCodec.readMode(reader),
-        reader.i64(),
-        BytesCodec.read(reader, "link target", WireLimits.TARGET_BYTES_MAX),
-        CredentialsCodec.read(reader),
-        reader.flag("exclusive"));
-  }
-
-  /** A node whose umask is not applied yet, behind the fields of one whose is. */
-  static Mutation.MakeNode readMakeNodeUnmasked(WireReader reader) {
-    Mutation.MakeNode make = readMakeNode(reader);
-    int umask = reader.i32();
+  private static int umask(FieldIo<MakeNode> io) {
+    int umask = io.i32(MakeNode::umask);
     if (umask < 1 || umask > UMASK_MAX) {
-      throw reader.invalid("umask: want 1.." + UMASK_MAX + ", have " + umask, null);
+      io.rejectIfReading("umask: want 1.." + UMASK_MAX + ", have " + umask);
     }
-    return new Mutation.MakeNode(
-        make.parent(),
-        make.name(),
-        make.inode(),
-        make.mode(),
-        make.rdev(),
-        make.target(),
-        make.credentials(),
-        make.exclusive(),
-        umask);
+    return umask;
   }
 
-  static void write(WireWriter writer, Mutation.Unlink unlink) {
-    IdCodec.write(writer, unlink.parent());
-    BytesCodec.write(writer, unlink.name());
-    CredentialsCodec.write(writer, unlink.credentials());
-    if (unlink.run() != 0) {
-      writer.u63("run", unlink.run());
-    }
+  static Codec<Unlink> unlink(boolean hasRun) {
+    return io ->
+        new Unlink(
+            io.field(INODE, Unlink::parent),
+            io.field(NAME, Unlink::name),
+            io.field(CREDENTIALS, Unlink::credentials),
+            hasRun ? run(io, Unlink::run) : 0);
   }
 
-  static Mutation.Unlink readUnlink(WireReader reader, boolean hasRun) {
-    return new Mutation.Unlink(
-        IdCodec.readInode(reader),
-        BytesCodec.readName(reader),
-        CredentialsCodec.read(reader),
-        hasRun ? readRun(reader) : 0);
-  }
-
-  static void write(WireWriter writer, Mutation.RemoveDirectory remove) {
-    IdCodec.write(writer, remove.parent());
-    BytesCodec.write(writer, remove.name());
-    CredentialsCodec.write(writer, remove.credentials());
-    if (remove.run() != 0) {
-      writer.u63("run", remove.run());
-      writer.u63("run", remove.contentRun());
-    }
-  }
-
-  static Mutation.RemoveDirectory readRemoveDirectory(WireReader reader, boolean hasRuns) {
-    return new Mutation.RemoveDirectory(
-        IdCodec.readInode(reader),
-        BytesCodec.readName(reader),
-        CredentialsCodec.read(reader),
-        hasRuns ? readRun(reader) : 0,
-        hasRuns ? readRun(reader) : 0);
+  static Codec<RemoveDirectory> removeDirectory(boolean hasRuns) {
+    return io ->
+        new RemoveDirectory(
+            io.field(INODE, RemoveDirectory::parent),
+            io.field(NAME, RemoveDirectory::name),
+            io.field(CREDENTIALS, RemoveDirectory::credentials),
+            hasRuns ? run(io, RemoveDirectory::run) : 0,
+            hasRuns ? run(io, RemoveDirectory::contentRun) : 0);
   }
 
   /** A run of 0 has the older tag, so that every mutation has one encoding. */
-  private static long readRun(WireReader reader) {
-    long run = reader.u63("run");
+  private static <T> long run(FieldIo<T> io, ToLongFunction<T> accessor) {
+    long run = io.u63("run", accessor);
     if (run == 0) {
-      throw reader.unknown("run", 0);
+      io.rejectIfReading("run: want 1 or more, have 0");
     }
     return run;
   }
 
-  static void write(WireWriter writer, Mutation.Rename rename) {
-    IdCodec.write(writer, rename.parent());
-    BytesCodec.write(writer, rename.name());
-    IdCodec.write(writer, rename.newParent());
-    BytesCodec.write(writer, rename.newName());
-    writer.i32(rename.flags());
-    CredentialsCodec.write(writer, rename.credentials());
+  static Rename rename(FieldIo<Rename> io) {
+    return new Rename(
+        io.field(INODE, Rename::parent),
+        io.field(NAME, Rename::name),
+        io.field(INODE, Rename::newParent),
+        io.field(NAME, Rename::newName),
+        io.i32(Rename::flags),
+        io.field(CREDENTIALS, Rename::credentials));
   }
 
-  static Mutation.Rename readRename(WireReader reader) {
-    return new Mutation.Rename(
-        IdCodec.readInode(reader),
-        BytesCodec.readName(reader),
-        IdCodec.readInode(reader),
-        BytesCodec.readName(reader),
-        reader.i32(),
-        CredentialsCodec.read(reader));
+  static RenameWithWhiteout renameWithWhiteout(FieldIo<RenameWithWhiteout> io) {
+    return new RenameWithWhiteout(
+        io.field(INODE, RenameWithWhiteout::parent),
+        io.field(NAME, RenameWithWhiteout::name),
+        io.field(INODE, RenameWithWhiteout::newParent),
+        io.field(NAME, RenameWithWhiteout::newName),
+        io.field(INODE, RenameWithWhiteout::whiteout),
+        io.i32(RenameWithWhiteout::flags),
+        io.field(CREDENTIALS, RenameWithWhiteout::credentials));
   }
 
-  static void write(WireWriter writer, Mutation.RenameWithWhiteout rename) {
-    IdCodec.write(writer, rename.parent());
-    BytesCodec.write(writer, rename.name());
-    IdCodec.write(writer, rename.newParent());
-    BytesCodec.write(writer, rename.newName());
-    IdCodec.write(writer, rename.whiteout());
-    writer.i32(rename.flags());
-    CredentialsCodec.write(writer, rename.credentials());
+  static MakeUnnamed makeUnnamed(FieldIo<MakeUnnamed> io) {
+    return new MakeUnnamed(
+        io.field(INODE, MakeUnnamed::directory),
+        io.field(INODE, MakeUnnamed::inode),
+        io.i32(MakeUnnamed::mode),
+        io.i32(MakeUnnamed::umask),
+        io.field(CREDENTIALS, MakeUnnamed::credentials),
+        io.flag("linkable", MakeUnnamed::linkable));
   }
 
-  static Mutation.RenameWithWhiteout readRenameWithWhiteout(WireReader reader) {
-    return new Mutation.RenameWithWhiteout(
-        IdCodec.readInode(reader),
-        BytesCodec.readName(reader),
-        IdCodec.readInode(reader),
-        BytesCodec.readName(reader),
-        IdCodec.readInode(reader),
-        reader.i32(),
-        CredentialsCodec.read(reader));
-  }
-
-  static void write(WireWriter writer, Mutation.MakeUnnamed make) {
-    IdCodec.write(writer, make.directory());
-    IdCodec.write(writer, make.inode());
-    writer.i32(make.mode());
-    writer.i32(make.umask());
-    CredentialsCodec.write(writer, make.credentials());
-    writer.flag(make.linkable());
-  }
-
-  static Mutation.MakeUnnamed readMakeUnnamed(WireReader reader) {
-    return new Mutation.MakeUnnamed(
-        IdCodec.readInode(reader),
-        IdCodec.readInode(reader),
-        reader.i32(),
-        reader.i32(),
-        CredentialsCodec.read(reader),
-        reader.flag("linkable"));
-  }
-
-  static void write(WireWriter writer, Mutation.Link link) {
-    IdCodec.write(writer, link.inode());
-    IdCodec.write(writer, link.newParent());
-    BytesCodec.write(writer, link.newName());
-    CredentialsCodec.write(writer, link.credentials());
-  }
-
-  static Mutation.Link readLink(WireReader reader) {
-    return new Mutation.Link(
-        IdCodec.readInode(reader),
-        IdCodec.readInode(reader),
-        BytesCodec.readName(reader),
-        CredentialsCodec.read(reader));
+  static Link link(FieldIo<Link> io) {
+    return new Link(
+        io.field(INODE, Link::inode),
+        io.field(INODE, Link::newParent),
+        io.field(NAME, Link::newName),
+        io.field(CREDENTIALS, Link::credentials));
   }
 }

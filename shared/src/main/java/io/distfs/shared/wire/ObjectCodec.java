@@ -1,123 +1,71 @@
 package io.distfs.shared.wire;
 
+import static io.distfs.shared.wire.Codecs.byName;
+import static io.distfs.shared.wire.Codecs.map16;
+import static io.distfs.shared.wire.StoreCodec.STORE_ID;
+
 import io.distfs.shared.store.ClusterKey;
 import io.distfs.shared.store.ObjectRequest;
-import java.nio.ByteBuffer;
-import java.util.Map;
-import java.util.TreeMap;
+import io.distfs.shared.store.ObjectRequest.Addressed;
+import io.distfs.shared.store.ObjectRequest.Delete;
+import io.distfs.shared.store.ObjectRequest.Finding;
+import io.distfs.shared.store.ObjectRequest.ListClusters;
+import io.distfs.shared.store.ObjectRequest.ListObjects;
+import io.distfs.shared.store.ObjectRequest.Page;
+import io.distfs.shared.store.ObjectRequest.Read;
+import io.distfs.shared.store.ObjectRequest.Write;
 
-/** Bytes of {@code BACKUP_OBJECT}. Decoders throw FsException EBADMSG. Stateless. */
+/** Bytes of {@code BACKUP_OBJECT}. Stateless. */
 public final class ObjectCodec {
-  private static final int WRITE = 1;
-  private static final int READ = 2;
-  private static final int LIST_OBJECTS = 3;
-  private static final int LIST_CLUSTERS = 4;
-  private static final int DELETE = 5;
+  public static final WireCodec<Addressed> REQUEST =
+      WireCodec.of("request for an object", ObjectCodec::addressed);
+
+  /** The header of the response to a read. */
+  public static final WireCodec<Finding> FINDING = WireCodec.of("finding", byName(Finding.class));
+
+  /** The response to a listing. */
+  public static final WireCodec<Page> PAGE = WireCodec.of("page of objects", ObjectCodec::page);
+
   private static final int NAMES_MAX = 65_535;
+
+  private static final Union<ObjectRequest> REQUESTS =
+      Union.of("request for an object", ObjectRequest.class)
+          .add(1, Write.class, io -> new Write(io.text("name", Write::name)))
+          .add(2, Read.class, ObjectCodec::read)
+          .add(3, ListObjects.class, ObjectCodec::listObjects)
+          .add(4, ListClusters.class, _ -> new ListClusters())
+          .add(5, Delete.class, io -> new Delete(io.text("name", Delete::name)))
+          .build();
 
   private ObjectCodec() {}
 
-  /** The request's header. */
-  public static ByteBuffer encodeRequest(ObjectRequest.Addressed addressed) {
-    WireWriter writer = new WireWriter();
-    writer.i64(addressed.store().number());
-    writer.i64(addressed.index());
-    switch (addressed.request()) {
-      case ObjectRequest.Write(String name) -> write(writer, WRITE, name);
-      case ObjectRequest.Delete(String name) -> write(writer, DELETE, name);
-      case ObjectRequest.ListClusters _ -> writer.u8(LIST_CLUSTERS);
-      case ObjectRequest.ListObjects list -> {
-        write(writer, LIST_OBJECTS, list.start());
-        writer.text("token", list.token());
-      }
-      case ObjectRequest.Read read -> {
-        write(writer, READ, read.name());
-        ClusterKey key = read.key();
-        writer.flag(key != null);
-        if (key != null) {
-          writer.raw(key.bytes().asBuffer());
-        }
-        writer.i32(read.objectBytes());
-        writer.i32(read.from());
-        writer.i32(read.to());
-      }
+  private static Addressed addressed(FieldIo<Addressed> io) {
+    return new Addressed(
+        io.field(STORE_ID, Addressed::store),
+        io.i64(Addressed::index),
+        io.field(REQUESTS, Addressed::request));
+  }
+
+  private static Read read(FieldIo<Read> io) {
+    String name = io.text("name", Read::name);
+    ClusterKey key = io.optional("key", StoreCodec.CLUSTER_KEY, Read::key);
+    int bytes = io.u31("length", ObjectRequest.BYTES_MAX, Read::objectBytes);
+    int from = io.u31("from", bytes, Read::from);
+    int to = io.u31("to", bytes, Read::to);
+    if (bytes > 0 && to <= from) {
+      io.rejectIfReading("want a range that is not empty");
     }
-    return writer.toBuffer();
+    return new Read(name, key, bytes, from, to);
   }
 
-  private static void write(WireWriter writer, int tag, String name) {
-    writer.u8(tag);
-    writer.text("name", name);
+  private static ListObjects listObjects(FieldIo<ListObjects> io) {
+    return new ListObjects(
+        io.text("name", ListObjects::start), io.text("token", ListObjects::token));
   }
 
-  /** Reverses {@link #encodeRequest}. */
-  public static ObjectRequest.Addressed decodeRequest(ByteBuffer bytes) {
-    return Decoding.decode(
-        "request for an object",
-        bytes,
-        reader ->
-            new ObjectRequest.Addressed(
-                StoreCodec.readId(reader), reader.i64(), readRequest(reader)));
-  }
-
-  private static ObjectRequest readRequest(WireReader reader) {
-    int tag = reader.u8();
-    return switch (tag) {
-      case WRITE -> new ObjectRequest.Write(reader.text("name"));
-      case DELETE -> new ObjectRequest.Delete(reader.text("name"));
-      case LIST_CLUSTERS -> new ObjectRequest.ListClusters();
-      case LIST_OBJECTS -> new ObjectRequest.ListObjects(reader.text("name"), reader.text("token"));
-      case READ -> {
-        String name = reader.text("name");
-        ClusterKey key = reader.flag("key") ? StoreCodec.readKey(reader) : null;
-        int bytes = reader.u31("length", ObjectRequest.BYTES_MAX);
-        int from = reader.u31("from", bytes);
-        int to = reader.u31("to", bytes);
-        if (bytes > 0 && to <= from) {
-          throw reader.invalid("want a range that is not empty", null);
-        }
-        yield new ObjectRequest.Read(name, key, bytes, from, to);
-      }
-      default -> throw reader.unknown("request for an object", tag);
-    };
-  }
-
-  /** The header of the response to a read. */
-  public static ByteBuffer encodeFinding(ObjectRequest.Finding finding) {
-    return Decoding.encode(finding.name(), (writer, name) -> writer.text("finding", name));
-  }
-
-  /** Reverses {@link #encodeFinding}. */
-  public static ObjectRequest.Finding decodeFinding(ByteBuffer bytes) {
-    return Decoding.decode(
-        "finding", bytes, reader -> MaintenanceCodec.readName(reader, ObjectRequest.Finding.class));
-  }
-
-  /** The response to a listing. */
-  public static ByteBuffer encodePage(ObjectRequest.Page page) {
-    WireWriter writer = new WireWriter();
-    writer.count16("names", page.sizes().size(), NAMES_MAX);
-    page.sizes()
-        .forEach(
-            (name, bytes) -> {
-              writer.text("name", name);
-              writer.i64(bytes);
-            });
-    writer.text("token", page.next());
-    return writer.toBuffer();
-  }
-
-  /** Reverses {@link #encodePage}. */
-  public static ObjectRequest.Page decodePage(ByteBuffer bytes) {
-    return Decoding.decode(
-        "page of objects",
-        bytes,
-        reader -> {
-          Map<String, Long> sizes = new TreeMap<>();
-          for (int left = reader.count16("names", NAMES_MAX, Long.BYTES); left > 0; left--) {
-            sizes.put(reader.text("name"), reader.i64());
-          }
-          return new ObjectRequest.Page(sizes, reader.text("token"));
-        });
+  private static Page page(FieldIo<Page> io) {
+    return new Page(
+        io.field(map16("names", NAMES_MAX, Codecs.text("name"), Codecs.I64), Page::sizes),
+        io.text("token", Page::next));
   }
 }

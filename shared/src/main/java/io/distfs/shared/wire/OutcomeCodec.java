@@ -1,39 +1,36 @@
 package io.distfs.shared.wire;
 
+import static io.distfs.shared.wire.ErrnoCodec.ERRNO;
+
 import io.distfs.shared.message.Outcome;
+import io.distfs.shared.message.Result;
 import java.nio.ByteBuffer;
 
-/** Bytes of an outcome, as sent and as remembered with the session. Stateless. */
+/** Bytes of an outcome, as sent and as stored with the session. Stateless. */
 public final class OutcomeCodec {
+  public static final WireCodec<Outcome> MESSAGE = WireCodec.of("outcome", OutcomeCodec::outcome);
+
   private OutcomeCodec() {}
 
-  /** The outcome as a message. */
   public static ByteBuffer encode(Outcome outcome) {
-    return Decoding.encode(outcome, OutcomeCodec::write);
+    return MESSAGE.encode(outcome);
   }
 
-  /**
-   * The outcome of a message.
-   *
-   * @throws io.distfs.shared.error.FsException EBADMSG if the bytes are not one outcome
-   */
+  /** Throws an FsException with EBADMSG if the bytes are not one outcome. */
   public static Outcome decode(ByteBuffer bytes) {
-    return Decoding.decode("outcome", bytes, OutcomeCodec::read);
+    return MESSAGE.decode(bytes);
   }
 
-  /** Writes an outcome. */
-  public static void write(WireWriter writer, Outcome outcome) {
-    ErrnoCodec.write(writer, outcome.errno());
-    ResultCodec.write(writer, outcome.result());
+  static Outcome outcome(FieldIo<Outcome> io) {
+    return with(ResultCodec.RESULT, io);
   }
 
-  /** Reads one that is part of another. */
-  static Outcome readPart(WireReader reader) {
-    return new Outcome(ErrnoCodec.read(reader), ResultCodec.readPart(reader));
+  /** The outcome of one part of a {@code Together}. */
+  static Outcome part(FieldIo<Outcome> io) {
+    return with(ResultCodec.PART, io);
   }
 
-  /** Reads an outcome. */
-  public static Outcome read(WireReader reader) {
-    return new Outcome(ErrnoCodec.read(reader), ResultCodec.read(reader));
+  private static Outcome with(Codec<Result> result, FieldIo<Outcome> io) {
+    return new Outcome(io.field(ERRNO, Outcome::errno), io.field(result, Outcome::result));
   }
 }

@@ -1,206 +1,105 @@
 package io.distfs.shared.wire;
 
+import static io.distfs.shared.wire.Codecs.list16;
+import static io.distfs.shared.wire.Codecs.numbered;
+import static io.distfs.shared.wire.IdCodec.INODE;
+import static io.distfs.shared.wire.IdCodec.SESSION;
+
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.AwaitLease;
+import io.distfs.shared.message.AwaitLease.Wanted;
 import io.distfs.shared.message.AwaitRecall;
+import io.distfs.shared.message.AwaitRecall.Kind;
+import io.distfs.shared.message.AwaitRecall.Recall;
+import io.distfs.shared.message.AwaitRecall.Reply;
 import io.distfs.shared.message.LeasesEvicted;
 import io.distfs.shared.message.Recalled;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
+import io.distfs.shared.message.Recalled.Done;
 import java.util.List;
 
-/** Bytes of the messages by which leases are given back and waited for. Stateless. */
+/** Bytes of the messages that recall, release and wait for leases. Stateless. */
 public final class RecallCodec {
-  private static final int SHARE = 1;
-  private static final int DROP = 2;
-  private static final int RETURN_DELEGATION = 3;
-  private static final int SURRENDER_DELEGATION = 4;
-  private static final int DROP_ATTRIBUTES = 5;
+  public static final WireCodec<AwaitRecall> AWAIT =
+      WireCodec.of(
+          "wait for recalls", io -> new AwaitRecall(io.field(SESSION, AwaitRecall::session)));
+  public static final WireCodec<Reply> RECALLS = WireCodec.of("recalls", RecallCodec::recalls);
+  public static final WireCodec<Recalled> RECALLED =
+      WireCodec.of("recalls carried out", RecallCodec::recalled);
+  public static final WireCodec<LeasesEvicted> EVICTED =
+      WireCodec.of("evicted leases", RecallCodec::evicted);
+  public static final WireCodec<AwaitLease> AWAIT_LEASE =
+      WireCodec.of("wait for leases", RecallCodec::awaitLease);
 
-  private static final int RECALL_BYTES = 17;
-  private static final int DONE_BYTES = 12;
-  private static final int WANTED_BYTES = 9;
+  static final Codec<List<Wanted>> WANTED =
+      list16("inodes waited for", AwaitLease.WANTED_MAX, RecallCodec::wanted);
+
+  private static final Codec<Kind> KIND =
+      numbered(
+          "kind of recall",
+          1,
+          List.of(
+              Kind.SHARE,
+              Kind.DROP,
+              Kind.RETURN_DELEGATION,
+              Kind.SURRENDER_DELEGATION,
+              Kind.DROP_ATTRIBUTES));
 
   private RecallCodec() {}
 
-  /** A wait for recalls as a message. */
-  public static ByteBuffer encodeAwait(AwaitRecall await) {
-    return Decoding.encode(await, (writer, value) -> IdCodec.write(writer, value.session()));
+  private static Reply recalls(FieldIo<Reply> io) {
+    return new Reply(
+        io.field(list16("recalls", AwaitRecall.RECALLS_MAX, RecallCodec::recall), Reply::recalls));
   }
 
-  /**
-   * The wait for recalls of a message.
-   *
-   * @throws io.distfs.shared.error.FsException EBADMSG if the bytes are not one
-   */
-  public static AwaitRecall decodeAwait(ByteBuffer bytes) {
-    return Decoding.decode(
-        "wait for recalls", bytes, reader -> new AwaitRecall(IdCodec.readSession(reader)));
+  private static Recall recall(FieldIo<Recall> io) {
+    return new Recall(
+        io.u63("number of the recall", Recall::number),
+        io.field(INODE, Recall::inode),
+        io.field(KIND, Recall::kind));
   }
 
-  /** Recalls as a message. */
-  public static ByteBuffer encodeRecalls(AwaitRecall.Reply reply) {
-    return Decoding.encode(
-        reply,
-        (writer, value) -> {
-          writer.count16("recalls", value.recalls().size(), AwaitRecall.RECALLS_MAX);
-          Decoding.writeAll(writer, value.recalls(), RecallCodec::write);
-        });
-  }
-
-  /**
-   * The recalls of a message.
-   *
-   * @throws io.distfs.shared.error.FsException EBADMSG if the bytes are not some
-   */
-  public static AwaitRecall.Reply decodeRecalls(ByteBuffer bytes) {
-    return Decoding.decode(
-        "recalls",
-        bytes,
-        reader -> {
-          int count = reader.count16("recalls", AwaitRecall.RECALLS_MAX, RECALL_BYTES);
-          return new AwaitRecall.Reply(Decoding.readAll(reader, count, RecallCodec::readRecall));
-        });
-  }
-
-  private static void write(WireWriter writer, AwaitRecall.Recall recall) {
-    writer.u63("number of the recall", recall.number());
-    IdCodec.write(writer, recall.inode());
-    writer.u8(
-        switch (recall.kind()) {
-          case SHARE -> SHARE;
-          case DROP_ATTRIBUTES -> DROP_ATTRIBUTES;
-          case DROP -> DROP;
-          case RETURN_DELEGATION -> RETURN_DELEGATION;
-          case SURRENDER_DELEGATION -> SURRENDER_DELEGATION;
-        });
-  }
-
-  private static AwaitRecall.Recall readRecall(WireReader reader) {
-    return new AwaitRecall.Recall(
-        reader.u63("number of the recall"), IdCodec.readInode(reader), readKind(reader));
-  }
-
-  private static AwaitRecall.Kind readKind(WireReader reader) {
-    int tag = reader.u8();
-    return switch (tag) {
-      case SHARE -> AwaitRecall.Kind.SHARE;
-      case DROP_ATTRIBUTES -> AwaitRecall.Kind.DROP_ATTRIBUTES;
-      case DROP -> AwaitRecall.Kind.DROP;
-      case RETURN_DELEGATION -> AwaitRecall.Kind.RETURN_DELEGATION;
-      case SURRENDER_DELEGATION -> AwaitRecall.Kind.SURRENDER_DELEGATION;
-      default -> throw reader.unknown("kind of recall", tag);
-    };
-  }
-
-  /** What was given back as a message. */
-  public static ByteBuffer encodeDone(Recalled recalled) {
-    return Decoding.encode(
-        recalled,
-        (writer, value) -> {
-          IdCodec.write(writer, value.session());
-          writer.count16("recalls", value.done().size(), AwaitRecall.RECALLS_MAX);
-          for (Recalled.Done done : value.done()) {
-            writer.u63("number of the recall", done.number());
-            writer.u31("named milliseconds", done.namedMillis(), Integer.MAX_VALUE);
-          }
-          if (value.done().stream().anyMatch(Recalled.Done::keepsContent)) {
-            value.done().forEach(done -> writer.flag(done.keepsContent()));
-          }
-        });
-  }
-
-  /**
-   * What was given back, of a message.
-   *
-   * @throws io.distfs.shared.error.FsException EBADMSG if the bytes are not that
-   */
-  public static Recalled decodeDone(ByteBuffer bytes) {
-    return Decoding.decode(
-        "recalls carried out",
-        bytes,
-        reader -> new Recalled(IdCodec.readSession(reader), readAllDone(reader)));
-  }
-
-  /** The flags are omitted unless one is set, because older leaders refuse them. */
-  private static List<Recalled.Done> readAllDone(WireReader reader) {
-    int count = reader.count16("recalls", AwaitRecall.RECALLS_MAX, DONE_BYTES);
-    List<Recalled.Done> all =
-        new ArrayList<>(Decoding.readAll(reader, count, RecallCodec::readDone));
-    if (reader.remaining() > 0) {
-      all.replaceAll(
-          done ->
-              new Recalled.Done(done.number(), done.namedMillis(), reader.flag("keeps content")));
-      if (all.stream().noneMatch(Recalled.Done::keepsContent)) {
-        throw reader.unknown("number of content leases", 0);
+  /** The flags follow the list, and only if one of them is set. */
+  private static Recalled recalled(FieldIo<Recalled> io) {
+    SessionId session = io.field(SESSION, Recalled::session);
+    List<Done> all =
+        io.field(list16("recalls", AwaitRecall.RECALLS_MAX, RecallCodec::done), Recalled::done);
+    if (io.hasMore(recalled -> keepsContent(recalled.done()))) {
+      all = io.extendEach(all, RecallCodec::withContentFlag);
+      if (!keepsContent(all)) {
+        io.rejectIfReading("content leases: want 1 or more, have 0");
       }
     }
-    return all;
+    return new Recalled(session, all);
   }
 
-  private static Recalled.Done readDone(WireReader reader) {
-    return new Recalled.Done(
-        reader.u63("number of the recall"), reader.u31("named milliseconds", Integer.MAX_VALUE));
+  private static boolean keepsContent(List<Done> all) {
+    return all.stream().anyMatch(Done::keepsContent);
   }
 
-  /** A report of evicted leases as a message. */
-  public static ByteBuffer encodeEvicted(LeasesEvicted report) {
-    return Decoding.encode(
-        report,
-        (writer, value) -> {
-          IdCodec.write(writer, value.session());
-          writer.count16("inodes", value.inodes().size(), AwaitRecall.RECALLS_MAX);
-          value.inodes().forEach(inode -> IdCodec.write(writer, inode));
-        });
+  private static Done done(FieldIo<Done> io) {
+    return new Done(
+        io.u63("number of the recall", Done::number),
+        io.u31("named milliseconds", Done::namedMillis),
+        false);
   }
 
-  /** Reads a report of evicted leases. EBADMSG. */
-  public static LeasesEvicted decodeEvicted(ByteBuffer bytes) {
-    return Decoding.decode(
-        "evicted leases",
-        bytes,
-        reader -> {
-          SessionId session = IdCodec.readSession(reader);
-          int count = reader.count16("inodes", AwaitRecall.RECALLS_MAX, Long.BYTES);
-          return new LeasesEvicted(session, Decoding.readAll(reader, count, IdCodec::readInode));
-        });
+  private static Done withContentFlag(FieldIo<Done> io, Done done) {
+    return new Done(
+        done.number(), done.namedMillis(), io.flag("keeps content", Done::keepsContent));
   }
 
-  /** A wait for the leases of others as a message. */
-  public static ByteBuffer encodeWish(AwaitLease await) {
-    return Decoding.encode(
-        await,
-        (writer, value) -> {
-          IdCodec.write(writer, value.session());
-          writeWanted(writer, value.wanted());
-        });
+  private static LeasesEvicted evicted(FieldIo<LeasesEvicted> io) {
+    return new LeasesEvicted(
+        io.field(SESSION, LeasesEvicted::session),
+        io.field(list16("inodes", AwaitRecall.RECALLS_MAX, INODE), LeasesEvicted::inodes));
   }
 
-  /**
-   * The wait for the leases of others of a message.
-   *
-   * @throws io.distfs.shared.error.FsException EBADMSG if the bytes are not one
-   */
-  public static AwaitLease decodeWish(ByteBuffer bytes) {
-    return Decoding.decode(
-        "wait for leases",
-        bytes,
-        reader -> new AwaitLease(IdCodec.readSession(reader), readWanted(reader)));
+  private static AwaitLease awaitLease(FieldIo<AwaitLease> io) {
+    return new AwaitLease(
+        io.field(SESSION, AwaitLease::session), io.field(WANTED, AwaitLease::wanted));
   }
 
-  static void writeWanted(WireWriter writer, List<AwaitLease.Wanted> wanted) {
-    writer.count16("inodes waited for", wanted.size(), AwaitLease.WANTED_MAX);
-    for (AwaitLease.Wanted inode : wanted) {
-      IdCodec.write(writer, inode.inode());
-      writer.flag(inode.losesName());
-    }
-  }
-
-  static List<AwaitLease.Wanted> readWanted(WireReader reader) {
-    int count = reader.count16("inodes waited for", AwaitLease.WANTED_MAX, WANTED_BYTES);
-    return Decoding.readAll(
-        reader,
-        count,
-        from -> new AwaitLease.Wanted(IdCodec.readInode(from), from.flag("loses a name")));
+  private static Wanted wanted(FieldIo<Wanted> io) {
+    return new Wanted(io.field(INODE, Wanted::inode), io.flag("loses a name", Wanted::losesName));
   }
 }

@@ -1,150 +1,95 @@
 package io.distfs.shared.wire;
 
+import static io.distfs.shared.wire.Codecs.list16;
+import static io.distfs.shared.wire.IdCodec.BLOCK;
+import static io.distfs.shared.wire.IdCodec.INODE;
+
 import io.distfs.shared.checksum.Crc32c;
 import io.distfs.shared.fs.BlockEncoding;
-import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.fs.InlineSegment;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.maintenance.BlockBuild;
+import io.distfs.shared.maintenance.BlockBuild.Built;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.Mutation.Pack;
+import io.distfs.shared.message.Mutation.Repack;
 import io.distfs.shared.message.PackRange;
-import java.nio.ByteBuffer;
+import io.distfs.shared.message.PackRange.Inline;
+import io.distfs.shared.message.PackRange.Stored;
 import java.util.List;
 
-/** Bytes of the messages of compaction. Decoders throw FsException EBADMSG. Stateless. */
+/** Bytes of the messages of compaction. Stateless. */
 public final class RepackCodec {
-  private static final int EXTENT_BYTES = 24;
+  /** The response to {@code BLOCK_BUILD}. */
+  public static final WireCodec<Built> BUILT = WireCodec.of("built block", RepackCodec::built);
+
+  private static final Codec<Extent> EXTENT =
+      Codec.of(SegmentCodec::writeExtent, SegmentCodec::readExtent);
+  private static final Codec<List<Extent>> EXTENTS =
+      list16("extents", Mutation.SEGMENTS_MAX, EXTENT);
 
   private RepackCodec() {}
 
-  /** The header of {@code BLOCK_BUILD}, whose payload is the inline data. */
-  public static ByteBuffer encodeBuild(BlockBuild build) {
-    WireWriter writer = new WireWriter();
-    IdCodec.write(writer, build.block());
-    IdCodec.write(writer, build.inode());
-    writeExtents(writer, build.sources());
-    BlockInfoCodec.writeAll(writer, build.rows(), Mutation.SEGMENTS_MAX);
-    if (build.inline().length() > 0) {
-      writer.u8(build.codec().number());
-      writer.i32(new Crc32c().of(build.inline().asBuffer()));
-    }
-    return writer.toBuffer();
+  /** The header of a {@code BLOCK_BUILD} whose payload is this inline data. */
+  public static WireCodec<BlockBuild> order(ByteString inline) {
+    return WireCodec.of("order to build a block", io -> build(io, inline));
   }
 
-  /** Reverses {@link #encodeBuild}. */
-  public static BlockBuild decodeBuild(ByteBuffer header, ByteString inline) {
-    return Decoding.decode("order to build a block", header, reader -> readBuild(reader, inline));
-  }
-
-  private static BlockBuild readBuild(WireReader reader, ByteString inline) {
+  private static BlockBuild build(FieldIo<BlockBuild> io, ByteString inline) {
+    var rows = list16("blocks", Mutation.SEGMENTS_MAX, BlockInfoCodec.ANY_LOCATION);
     BlockBuild build =
         new BlockBuild(
-            IdCodec.readBlock(reader),
-            IdCodec.readInode(reader),
-            readExtents(reader),
-            BlockInfoCodec.readAllLocated(reader, Mutation.SEGMENTS_MAX));
+            io.field(BLOCK, BlockBuild::block),
+            io.field(INODE, BlockBuild::inode),
+            io.field(EXTENTS, BlockBuild::sources),
+            io.field(rows, BlockBuild::rows));
     if (inline.length() == 0) {
       return build;
     }
-    int codec = reader.u8();
-    if (reader.i32() != new Crc32c().of(inline.asBuffer())) {
-      throw reader.invalid("the inline data does not match its checksum", null);
+    int codec = io.u8(order -> order.codec().number());
+    int checksum = new Crc32c().of(inline.asBuffer());
+    if (io.i32(_ -> checksum) != checksum) {
+      io.rejectIfReading("the inline data does not match its checksum");
     }
-    try {
-      return build.withInline(inline, BlockEncoding.Codec.of(codec));
-    } catch (IllegalArgumentException e) {
-      throw reader.invalid("want a codec", e);
+    return build.withInline(inline, BlockEncoding.Codec.of(codec));
+  }
+
+  private static Built built(FieldIo<Built> io) {
+    var encoding = Codec.of(BlockInfoCodec::writeEncoding, BlockInfoCodec::readEncoding);
+    return new Built(io.i32(Built::checksum), io.field(encoding, Built::encoding));
+  }
+
+  static Repack repack(FieldIo<Repack> io) {
+    return new Repack(
+        io.field(INODE, Repack::inode),
+        io.field(BlockInfoCodec.REPLICATED, Repack::block),
+        io.field(EXTENTS, Repack::sources));
+  }
+
+  static Pack pack(FieldIo<Pack> io) {
+    return new Pack(
+        io.field(BlockInfoCodec.REPLICATED, Pack::block),
+        io.field(list16("ranges", Pack.RANGES_MAX, RepackCodec::range), Pack::ranges));
+  }
+
+  private static PackRange range(FieldIo<PackRange> io) {
+    InodeId inode = io.field(INODE, PackRange::inode);
+    int target = io.u31("target", Extent.BLOCK_BYTES_MAX, PackRange::target);
+    if (io.flag("inline", Inline.class::isInstance)) {
+      return io.field(inline(inode, target), Inline.class::cast);
     }
+    return new Stored(inode, io.field(EXTENT, range -> ((Stored) range).source()), target);
   }
 
-  /** The response to {@code BLOCK_BUILD}. */
-  public static ByteBuffer encodeBuilt(BlockBuild.Built built) {
-    WireWriter writer = new WireWriter();
-    writer.i32(built.checksum());
-    BlockInfoCodec.writeEncoding(writer, built.encoding());
-    return writer.toBuffer();
-  }
-
-  /** Reverses {@link #encodeBuilt}. */
-  public static BlockBuild.Built decodeBuilt(ByteBuffer bytes) {
-    return Decoding.decode(
-        "built block",
-        bytes,
-        reader -> new BlockBuild.Built(reader.i32(), BlockInfoCodec.readEncoding(reader)));
-  }
-
-  static void write(WireWriter writer, Mutation.Repack repack) {
-    IdCodec.write(writer, repack.inode());
-    BlockInfoCodec.write(writer, repack.block());
-    writeExtents(writer, repack.sources());
-  }
-
-  static Mutation.Repack readRepack(WireReader reader) {
-    return new Mutation.Repack(
-        IdCodec.readInode(reader), BlockInfoCodec.read(reader), readExtents(reader));
-  }
-
-  static void write(WireWriter writer, Mutation.Pack pack) {
-    BlockInfoCodec.write(writer, pack.block());
-    writer.count16("ranges", pack.ranges().size(), Mutation.Pack.RANGES_MAX);
-    for (PackRange range : pack.ranges()) {
-      IdCodec.write(writer, range.inode());
-      writer.u31("target", range.target(), Extent.BLOCK_BYTES_MAX);
-      writer.flag(range instanceof PackRange.Inline);
-      switch (range) {
-        case PackRange.Stored stored -> writeExtent(writer, stored.source());
-        case PackRange.Inline inline -> {
-          writer.i64(inline.contentVersion());
-          writer.u63("offset", inline.offset());
-          writer.u31("length", inline.length(), InlineSegment.BYTES_MAX);
-        }
-      }
-    }
-  }
-
-  static Mutation.Pack readPack(WireReader reader) {
-    BlockInfo block = BlockInfoCodec.read(reader);
-    int count = reader.count16("ranges", Mutation.Pack.RANGES_MAX, EXTENT_BYTES);
-    return new Mutation.Pack(block, Decoding.readAll(reader, count, RepackCodec::readRange));
-  }
-
-  private static PackRange readRange(WireReader reader) {
-    InodeId inode = IdCodec.readInode(reader);
-    int target = reader.u31("target", Extent.BLOCK_BYTES_MAX);
-    return reader.flag("inline")
-        ? new PackRange.Inline(
+  private static Codec<Inline> inline(InodeId inode, int target) {
+    return io ->
+        new Inline(
             inode,
-            reader.i64(),
-            reader.u63("offset"),
-            reader.u31("length", InlineSegment.BYTES_MAX),
-            target)
-        : new PackRange.Stored(inode, readExtent(reader), target);
-  }
-
-  private static void writeExtents(WireWriter writer, List<Extent> extents) {
-    writer.count16("extents", extents.size(), Mutation.SEGMENTS_MAX);
-    Decoding.writeAll(writer, extents, RepackCodec::writeExtent);
-  }
-
-  private static void writeExtent(WireWriter writer, Extent extent) {
-    writer.i64(extent.offset());
-    writer.i32(extent.length());
-    IdCodec.write(writer, extent.block());
-    writer.i32(extent.blockOffset());
-  }
-
-  private static List<Extent> readExtents(WireReader reader) {
-    int count = reader.count16("extents", Mutation.SEGMENTS_MAX, EXTENT_BYTES);
-    return Decoding.readAll(reader, count, RepackCodec::readExtent);
-  }
-
-  private static Extent readExtent(WireReader reader) {
-    try {
-      return new Extent(reader.i64(), reader.i32(), IdCodec.readBlock(reader), reader.i32());
-    } catch (IllegalArgumentException e) {
-      throw reader.invalid("want an extent", e);
-    }
+            io.i64(Inline::contentVersion),
+            io.u63("offset", Inline::offset),
+            io.u31("length", InlineSegment.BYTES_MAX, Inline::length),
+            target);
   }
 }

@@ -2,10 +2,21 @@ package io.distfs.shared.wire;
 
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.ServerRequest;
-import java.nio.ByteBuffer;
+import io.distfs.shared.message.ServerRequest.DrainEstimate;
 
-/** Encodes {@code SERVER_ADMIN} messages. Decoders throw EBADMSG for other bytes. Stateless. */
+/**
+ * Bytes of {@code SERVER_ADMIN}. The server in front of the tag keeps the request from being a
+ * {@link Union}. Stateless.
+ */
 public final class ServerRequestCodec {
+  public static final WireCodec<ServerRequest> REQUEST =
+      WireCodec.of(
+          "request about a server", Codec.of(ServerRequestCodec::write, ServerRequestCodec::read));
+
+  /** The response to {@link ServerRequest.EstimateDrain}; all other responses are empty. */
+  public static final WireCodec<DrainEstimate> ESTIMATE =
+      WireCodec.of("drain estimate", ServerRequestCodec::estimate);
+
   private static final int ESTIMATE_DRAIN = 1;
   private static final int CANCEL_DRAIN = 2;
   private static final int QUIET = 3;
@@ -13,33 +24,10 @@ public final class ServerRequestCodec {
 
   private ServerRequestCodec() {}
 
-  /** The request as a message. */
-  public static ByteBuffer encode(ServerRequest request) {
-    return Decoding.encode(request, ServerRequestCodec::write);
-  }
-
-  /** The request of a message. */
-  public static ServerRequest decode(ByteBuffer bytes) {
-    return Decoding.decode("request about a server", bytes, ServerRequestCodec::read);
-  }
-
-  /** The response to {@link ServerRequest.EstimateDrain}; all other responses are empty. */
-  public static ByteBuffer encodeEstimate(ServerRequest.DrainEstimate estimate) {
-    return Decoding.encode(
-        estimate,
-        (writer, value) -> {
-          writer.u63("bytes", value.bytes());
-          writer.u63("bytes a second", value.bytesPerSecond());
-        });
-  }
-
-  /** The estimate of a response. */
-  public static ServerRequest.DrainEstimate decodeEstimate(ByteBuffer bytes) {
-    return Decoding.decode(
-        "drain estimate",
-        bytes,
-        reader ->
-            new ServerRequest.DrainEstimate(reader.u63("bytes"), reader.u63("bytes a second")));
+  private static DrainEstimate estimate(FieldIo<DrainEstimate> io) {
+    return new DrainEstimate(
+        io.u63("bytes", DrainEstimate::bytes),
+        io.u63("bytes a second", DrainEstimate::bytesPerSecond));
   }
 
   private static void write(WireWriter writer, ServerRequest request) {

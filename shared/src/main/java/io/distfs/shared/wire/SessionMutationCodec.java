@@ -1,137 +1,121 @@
 package io.distfs.shared.wire;
 
-import io.distfs.shared.id.InodeId;
-import io.distfs.shared.id.SessionId;
+import static io.distfs.shared.wire.Codecs.byTag;
+import static io.distfs.shared.wire.Codecs.bytes32;
+import static io.distfs.shared.wire.Codecs.list16;
+import static io.distfs.shared.wire.Codecs.list32;
+import static io.distfs.shared.wire.Codecs.numbered;
+import static io.distfs.shared.wire.IdCodec.INODE;
+import static io.distfs.shared.wire.IdCodec.KEY;
+import static io.distfs.shared.wire.IdCodec.SERVER;
+import static io.distfs.shared.wire.IdCodec.SESSION;
+
 import io.distfs.shared.message.Mutation;
-import io.distfs.shared.message.Mutation.LateDelivery.Step;
+import io.distfs.shared.message.Mutation.CollectOrphans;
+import io.distfs.shared.message.Mutation.ExpireLeases;
+import io.distfs.shared.message.Mutation.ExpireSession;
+import io.distfs.shared.message.Mutation.GrantBlocks;
+import io.distfs.shared.message.Mutation.GrantInodes;
+import io.distfs.shared.message.Mutation.LateDelivery;
+import io.distfs.shared.message.Mutation.MarkStale;
+import io.distfs.shared.message.Mutation.OpenBoundSession;
+import io.distfs.shared.message.Mutation.OpenSession;
+import io.distfs.shared.message.Mutation.RaiseOrphanFloor;
+import io.distfs.shared.message.Mutation.ReclaimDone;
+import io.distfs.shared.message.Mutation.ReportHeld;
+import io.distfs.shared.message.Mutation.ResumeSession;
+import io.distfs.shared.message.Mutation.SetSessionMode;
+import io.distfs.shared.message.Mutation.TakeLeases;
 import io.distfs.shared.message.SessionMode;
 import java.util.List;
 
 /** Bytes of the mutations of sessions, grants, orphans and reclaimed blocks. Stateless. */
 final class SessionMutationCodec {
-  /** In the order of their tags, from 1. */
-  private static final List<Step> STEPS =
-      List.of(Step.ENABLE, Step.READ, Step.CONFLICT, Step.RESUME, Step.FINISH);
+  private static final Codec<LateDelivery.Step> STEP =
+      numbered(
+          "step of a late delivery",
+          1,
+          List.of(
+              LateDelivery.Step.ENABLE,
+              LateDelivery.Step.READ,
+              LateDelivery.Step.CONFLICT,
+              LateDelivery.Step.RESUME,
+              LateDelivery.Step.FINISH));
 
   private SessionMutationCodec() {}
 
-  static void write(WireWriter writer, Mutation.OpenSession open) {
-    writer.uuid(open.nonce());
-    BytesCodec.write(writer, "client", open.client(), WireLimits.TEXT_BYTES_MAX);
-    if (open.scope() != null) {
-      ScopeCodec.write(writer, open.scope());
-    }
+  static Codec<OpenSession> openSession(boolean isScoped) {
+    return io ->
+        new OpenSession(
+            io.uuid(OpenSession::nonce),
+            io.field(bytes32("client", WireLimits.TEXT_BYTES_MAX), OpenSession::client),
+            isScoped ? io.present(ScopeCodec.SCOPE, OpenSession::scope) : null);
   }
 
-  static Mutation.OpenSession readOpenScopedSession(WireReader reader) {
-    Mutation.OpenSession open = readOpenSession(reader);
-    return new Mutation.OpenSession(open.nonce(), open.client(), ScopeCodec.read(reader));
+  static OpenBoundSession openBoundSession(FieldIo<OpenBoundSession> io) {
+    return new OpenBoundSession(
+        io.field(openSession(false), OpenBoundSession::open), io.field(KEY, OpenBoundSession::key));
   }
 
-  static Mutation.OpenSession readOpenSession(WireReader reader) {
-    return new Mutation.OpenSession(
-        reader.uuid(), BytesCodec.read(reader, "client", WireLimits.TEXT_BYTES_MAX));
+  static ResumeSession resumeSession(FieldIo<ResumeSession> io) {
+    return new ResumeSession(io.uuid(ResumeSession::nonce));
   }
 
-  static void write(WireWriter writer, Mutation.OpenBoundSession bound) {
-    write(writer, bound.open());
-    AccessCodec.write(writer, bound.key());
+  static SetSessionMode setSessionMode(FieldIo<SetSessionMode> io) {
+    Codec<SessionMode> mode = byTag("session mode", SessionMode::tag, SessionMode::ofTag);
+    return new SetSessionMode(io.field(mode, SetSessionMode::mode));
   }
 
-  static Mutation.OpenBoundSession readOpenBoundSession(WireReader reader) {
-    return new Mutation.OpenBoundSession(readOpenSession(reader), AccessCodec.readKey(reader));
+  static ExpireSession expireSession(FieldIo<ExpireSession> io) {
+    return new ExpireSession(io.field(SESSION, ExpireSession::expired));
   }
 
-  static void write(WireWriter writer, Mutation.GrantInodes grant) {
-    writer.u31("grant", grant.count(), Mutation.GRANT_MAX);
+  static Codec<GrantInodes> grantInodes(boolean closesOldest) {
+    return io ->
+        new GrantInodes(io.u31("grant", Mutation.GRANT_MAX, GrantInodes::count), closesOldest);
   }
 
-  static Mutation.GrantInodes readGrantInodes(WireReader reader, boolean closesOldest) {
-    return new Mutation.GrantInodes(reader.u31("grant", Mutation.GRANT_MAX), closesOldest);
+  static GrantBlocks grantBlocks(FieldIo<GrantBlocks> io) {
+    return new GrantBlocks(
+        io.u31("grant", Mutation.GRANT_MAX, GrantBlocks::count), io.i64(GrantBlocks::closeBelow));
   }
 
-  static void write(WireWriter writer, Mutation.GrantBlocks grant) {
-    writer.u31("grant", grant.count(), Mutation.GRANT_MAX);
-    writer.i64(grant.closeBelow());
+  static TakeLeases takeLeases(FieldIo<TakeLeases> io) {
+    return new TakeLeases(io.field(SESSION, TakeLeases::session));
   }
 
-  static Mutation.GrantBlocks readGrantBlocks(WireReader reader) {
-    return new Mutation.GrantBlocks(reader.u31("grant", Mutation.GRANT_MAX), reader.i64());
+  static ExpireLeases expireLeases(FieldIo<ExpireLeases> io) {
+    return new ExpireLeases(io.field(SESSION, ExpireLeases::session));
   }
 
-  static void write(WireWriter writer, Mutation.ReportHeld report) {
-    writer.u63("orphan sequence", report.orphanSequence());
-    writer.count32("held inodes", report.held().size(), Mutation.HELD_MAX);
-    for (InodeId inode : report.held()) {
-      IdCodec.write(writer, inode);
-    }
+  static MarkStale markStale(FieldIo<MarkStale> io) {
+    return new MarkStale(
+        io.field(SESSION, MarkStale::session), io.u63("clean sequence", MarkStale::clean));
   }
 
-  static Mutation.ReportHeld readReportHeld(WireReader reader) {
-    long orphanSequence = reader.u63("orphan sequence");
-    int count = reader.count32("held inodes", Mutation.HELD_MAX, Long.BYTES);
-    List<InodeId> held = Decoding.readAll(reader, count, IdCodec::readInode);
-    return new Mutation.ReportHeld(orphanSequence, held);
+  static LateDelivery lateDelivery(FieldIo<LateDelivery> io) {
+    return new LateDelivery(
+        io.field(STEP, LateDelivery::step),
+        io.field(SESSION, LateDelivery::session),
+        io.field(list16("readers", LateDelivery.READERS_MAX, SESSION), LateDelivery::readers));
   }
 
-  static void write(WireWriter writer, Mutation.ExpireSession expire) {
-    IdCodec.write(writer, expire.expired());
+  static ReportHeld reportHeld(FieldIo<ReportHeld> io) {
+    return new ReportHeld(
+        io.u63("orphan sequence", ReportHeld::orphanSequence),
+        io.field(list32("held inodes", Mutation.HELD_MAX, INODE), ReportHeld::held));
   }
 
-  static Mutation.ExpireSession readExpireSession(WireReader reader) {
-    return new Mutation.ExpireSession(IdCodec.readSession(reader));
+  static RaiseOrphanFloor raiseOrphanFloor(FieldIo<RaiseOrphanFloor> io) {
+    return new RaiseOrphanFloor(io.u63("orphan sequence", RaiseOrphanFloor::orphanSequence));
   }
 
-  static void write(WireWriter writer, Mutation.MarkStale mark) {
-    IdCodec.write(writer, mark.session());
-    writer.u63("clean sequence", mark.clean());
+  static CollectOrphans collectOrphans(FieldIo<CollectOrphans> io) {
+    return new CollectOrphans(io.u31("segments", CollectOrphans::segmentsMax));
   }
 
-  static Mutation.MarkStale readMarkStale(WireReader reader) {
-    return new Mutation.MarkStale(IdCodec.readSession(reader), reader.u63("clean sequence"));
-  }
-
-  static void write(WireWriter writer, Mutation.LateDelivery late) {
-    writer.u8(STEPS.indexOf(late.step()) + 1);
-    IdCodec.write(writer, late.session());
-    writer.count16("readers", late.readers().size(), Mutation.LateDelivery.READERS_MAX);
-    late.readers().forEach(session -> IdCodec.write(writer, session));
-  }
-
-  static Mutation.LateDelivery readLateDelivery(WireReader reader) {
-    int tag = reader.u8();
-    if (tag < 1 || tag > STEPS.size()) {
-      throw reader.unknown("step of a late delivery", tag);
-    }
-    SessionId session = IdCodec.readSession(reader);
-    int count = reader.count16("readers", Mutation.LateDelivery.READERS_MAX, Long.BYTES);
-    return new Mutation.LateDelivery(
-        STEPS.get(tag - 1), session, Decoding.readAll(reader, count, IdCodec::readSession));
-  }
-
-  static void write(WireWriter writer, Mutation.CollectOrphans collect) {
-    writer.u31("segments", collect.segmentsMax(), Integer.MAX_VALUE);
-  }
-
-  static Mutation.CollectOrphans readCollectOrphans(WireReader reader) {
-    return new Mutation.CollectOrphans(reader.u31("segments", Integer.MAX_VALUE));
-  }
-
-  static void write(WireWriter writer, Mutation.ReclaimDone done) {
-    IdCodec.write(writer, done.server());
-    writer.u63("reclaimed up to", done.upTo());
-  }
-
-  static Mutation.ReclaimDone readReclaimDone(WireReader reader) {
-    return new Mutation.ReclaimDone(IdCodec.readServer(reader), reader.u63("reclaimed up to"));
-  }
-
-  static Mutation.SetSessionMode readSetSessionMode(WireReader reader) {
-    int tag = reader.u8();
-    SessionMode mode = SessionMode.ofTag(tag);
-    if (mode == null) {
-      throw reader.unknown("session mode", tag);
-    }
-    return new Mutation.SetSessionMode(mode);
+  static ReclaimDone reclaimDone(FieldIo<ReclaimDone> io) {
+    return new ReclaimDone(
+        io.field(SERVER, ReclaimDone::server), io.u63("reclaimed up to", ReclaimDone::upTo));
   }
 }

@@ -1,6 +1,9 @@
 package io.distfs.shared.wire;
 
-import io.distfs.shared.message.Mutation;
+import static io.distfs.shared.wire.Codecs.byTag;
+import static io.distfs.shared.wire.Codecs.map8;
+
+import io.distfs.shared.message.Mutation.ChangeSettings;
 import io.distfs.shared.setting.EffectiveSettings;
 import io.distfs.shared.setting.Setting;
 import io.distfs.shared.setting.SettingsOwner;
@@ -9,67 +12,41 @@ import java.util.Map;
 
 /** Bytes of the messages about settings. Stateless. */
 final class SettingsCodec {
+  static final Codec<SettingsOwner> OWNER = SettingsCodec::owner;
+  static final Codec<EffectiveSettings> EFFECTIVE =
+      Codec.of(SettingsCodec::writeEffective, SettingsCodec::readEffective);
+
   private static final int SETTINGS_MAX = 64;
-  private static final int VALUE_BYTES = 1 + Long.BYTES;
+  private static final Codec<SettingsOwner.Kind> OWNER_KIND =
+      byTag("owner of settings", SettingsOwner.Kind::tag, SettingsOwner.Kind::ofTag);
+  private static final Codec<Map<Setting, Long>> VALUES =
+      map8("settings", SETTINGS_MAX, byTag("setting", Setting::tag, Setting::ofTag), Codecs.I64);
 
   private SettingsCodec() {}
 
-  static void write(WireWriter writer, SettingsOwner owner) {
-    writer.u8(owner.kind().tag());
-    writer.u63("owner", owner.id());
+  private static SettingsOwner owner(FieldIo<SettingsOwner> io) {
+    return new SettingsOwner(
+        io.field(OWNER_KIND, SettingsOwner::kind), io.u63("owner", SettingsOwner::id));
   }
 
-  static void write(WireWriter writer, Mutation.ChangeSettings change) {
-    write(writer, change.owner());
-    writer.count8("settings", change.values().size(), SETTINGS_MAX);
-    change
-        .values()
-        .forEach(
-            (setting, value) -> {
-              writer.u8(setting.tag());
-              writer.i64(value);
-            });
+  static ChangeSettings change(FieldIo<ChangeSettings> io) {
+    return new ChangeSettings(
+        io.field(OWNER, ChangeSettings::owner), io.field(VALUES, ChangeSettings::values));
   }
 
-  static void write(WireWriter writer, EffectiveSettings settings) {
+  private static void writeEffective(WireWriter writer, EffectiveSettings settings) {
     writer.count8("settings", settings.values().size(), SETTINGS_MAX);
-    settings
-        .values()
-        .forEach(
-            (setting, value) -> {
-              writer.u8(setting.tag());
-              writer.i64(value.value());
-              IdCodec.write(writer, value.from());
-            });
-  }
-
-  static SettingsOwner readOwner(WireReader reader) {
-    int tag = reader.u8();
-    SettingsOwner.Kind kind = SettingsOwner.Kind.ofTag(tag);
-    if (kind == null) {
-      throw reader.unknown("owner of settings", tag);
+    for (var entry : settings.values().entrySet()) {
+      writer.u8(entry.getKey().tag());
+      writer.i64(entry.getValue().value());
+      IdCodec.write(writer, entry.getValue().from());
     }
-    return new SettingsOwner(kind, reader.u63("owner"));
-  }
-
-  static Mutation.ChangeSettings readChange(WireReader reader) {
-    SettingsOwner owner = readOwner(reader);
-    Map<Setting, Long> values = new EnumMap<>(Setting.class);
-    for (int left = reader.count8("settings", SETTINGS_MAX, VALUE_BYTES); left > 0; left--) {
-      int tag = reader.u8();
-      Setting setting = Setting.ofTag(tag);
-      if (setting == null) {
-        throw reader.unknown("setting", tag);
-      }
-      values.put(setting, reader.i64());
-    }
-    return new Mutation.ChangeSettings(owner, values);
   }
 
   /** Skips keys and values of later versions, so that this client can still write there. */
-  static EffectiveSettings readEffective(WireReader reader) {
+  private static EffectiveSettings readEffective(WireReader reader) {
     Map<Setting, EffectiveSettings.Value> values = new EnumMap<>(Setting.class);
-    for (int left = reader.count8("settings", SETTINGS_MAX, VALUE_BYTES); left > 0; left--) {
+    for (int left = reader.count8("settings", SETTINGS_MAX, 1); left > 0; left--) {
       Setting setting = Setting.ofTag(reader.u8());
       var value = new EffectiveSettings.Value(reader.i64(), IdCodec.readInode(reader));
       if (setting != null && setting.accepts(value.value())) {

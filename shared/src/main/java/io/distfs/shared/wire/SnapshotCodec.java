@@ -1,110 +1,82 @@
 package io.distfs.shared.wire;
 
+import static io.distfs.shared.wire.BytesCodec.NAME;
+import static io.distfs.shared.wire.Codecs.list16;
+import static io.distfs.shared.wire.Codecs.list8;
+import static io.distfs.shared.wire.IdCodec.INODE;
+import static io.distfs.shared.wire.TimestampCodec.TIME;
+
 import io.distfs.shared.fs.SnapshotInfo;
-import io.distfs.shared.message.Answer;
+import io.distfs.shared.message.Answer.IncompleteSnapshots;
+import io.distfs.shared.message.Answer.Snapshots;
 import io.distfs.shared.message.AwaitedMount;
-import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.Mutation.DeleteSnapshot;
+import io.distfs.shared.message.Mutation.TakeSnapshot;
 import io.distfs.shared.message.Query;
+import io.distfs.shared.message.Query.ListIncompleteSnapshots;
+import io.distfs.shared.message.Query.ListSnapshots;
 import java.util.List;
 
 /** Bytes of the messages about snapshots. Stateless. */
 final class SnapshotCodec {
-  /** Number, directory, a name of one byte, time, held bytes. */
-  private static final int INFO_BYTES_MIN = 8 + 8 + 2 + 12 + 8;
-
   private SnapshotCodec() {}
 
-  static void write(WireWriter writer, Mutation.TakeSnapshot take) {
-    IdCodec.write(writer, take.directory());
-    writer.flag(take.name() != null);
-    if (take.name() != null) {
-      BytesCodec.write(writer, take.name());
+  static Codec<TakeSnapshot> take(boolean isIncomplete) {
+    return io ->
+        new TakeSnapshot(
+            io.field(INODE, TakeSnapshot::directory),
+            io.optional("named", NAME, TakeSnapshot::name),
+            isIncomplete ? unflushed(io) : List.of());
+  }
+
+  private static List<AwaitedMount> unflushed(FieldIo<TakeSnapshot> io) {
+    List<AwaitedMount> mounts = io.field(LeaseCodec.AWAITED, TakeSnapshot::unflushed);
+    if (mounts.isEmpty()) { // it would pass the check of the feature level
+      io.rejectIfReading("unflushed mounts: want 1 or more, have 0");
     }
-    if (!take.unflushed().isEmpty()) {
-      LeaseCodec.writeAwaited(writer, take.unflushed());
-    }
+    return mounts;
   }
 
-  static void write(WireWriter writer, Mutation.DeleteSnapshot delete) {
-    IdCodec.write(writer, delete.directory());
-    BytesCodec.write(writer, delete.name());
+  static DeleteSnapshot delete(FieldIo<DeleteSnapshot> io) {
+    return new DeleteSnapshot(
+        io.field(INODE, DeleteSnapshot::directory), io.field(NAME, DeleteSnapshot::name));
   }
 
-  static void write(WireWriter writer, Query.ListSnapshots list) {
-    IdCodec.write(writer, list.directory());
-    writer.flag(list.recursive());
-    writer.u63("snapshot", list.after());
+  static ListSnapshots list(FieldIo<ListSnapshots> io) {
+    return new ListSnapshots(
+        io.field(INODE, ListSnapshots::directory),
+        io.flag("recursive", ListSnapshots::recursive),
+        io.u63("snapshot", ListSnapshots::after));
   }
 
-  static void write(WireWriter writer, Answer.Snapshots snapshots) {
-    writer.count16("snapshots", snapshots.page().size(), Query.PAGE_MAX);
-    for (SnapshotInfo info : snapshots.page()) {
-      writer.u63("snapshot", info.number());
-      IdCodec.write(writer, info.directory());
-      BytesCodec.write(writer, info.name());
-      TimestampCodec.write(writer, info.created());
-      writer.u63("held bytes", info.heldBytes());
-    }
-    writer.u31("deleted snapshots", snapshots.deleting(), Integer.MAX_VALUE);
-    writer.u8(snapshots.indexedPercent());
+  static Snapshots page(FieldIo<Snapshots> io) {
+    return new Snapshots(
+        io.field(list16("snapshots", Query.PAGE_MAX, SnapshotCodec::info), Snapshots::page),
+        io.u31("deleted snapshots", Snapshots::deleting),
+        io.u8(Snapshots::indexedPercent));
   }
 
-  static void write(WireWriter writer, Answer.IncompleteSnapshots snapshots) {
-    writer.count8("snapshots", snapshots.page().size(), Answer.IncompleteSnapshots.PAGE_MAX);
-    for (Answer.IncompleteSnapshots.Entry entry : snapshots.page()) {
-      writer.u63("snapshot", entry.snapshot());
-      LeaseCodec.writeAwaited(writer, entry.unflushed());
-    }
-  }
-
-  static Answer.IncompleteSnapshots readIncomplete(WireReader reader) {
-    int count = reader.count8("snapshots", Answer.IncompleteSnapshots.PAGE_MAX, Long.BYTES + 1);
-    return new Answer.IncompleteSnapshots(
-        Decoding.readAll(
-            reader,
-            count,
-            in ->
-                new Answer.IncompleteSnapshots.Entry(
-                    in.u63("snapshot"), LeaseCodec.readAwaited(in))));
-  }
-
-  static Mutation.TakeSnapshot readIncompleteTake(WireReader reader) {
-    Mutation.TakeSnapshot take = readTake(reader);
-    List<AwaitedMount> unflushed = LeaseCodec.readAwaited(reader);
-    if (unflushed.isEmpty()) { // it would pass the check of the feature level
-      throw reader.unknown("number of unflushed mounts", 0);
-    }
-    return new Mutation.TakeSnapshot(take.directory(), take.name(), unflushed);
-  }
-
-  static Mutation.TakeSnapshot readTake(WireReader reader) {
-    return new Mutation.TakeSnapshot(
-        IdCodec.readInode(reader), reader.flag("named") ? BytesCodec.readName(reader) : null);
-  }
-
-  static Mutation.DeleteSnapshot readDelete(WireReader reader) {
-    return new Mutation.DeleteSnapshot(IdCodec.readInode(reader), BytesCodec.readName(reader));
-  }
-
-  static Query.ListSnapshots readList(WireReader reader) {
-    return new Query.ListSnapshots(
-        IdCodec.readInode(reader), reader.flag("recursive"), reader.u63("snapshot"));
-  }
-
-  static Answer.Snapshots readSnapshots(WireReader reader) {
-    int count = reader.count16("snapshots", Query.PAGE_MAX, INFO_BYTES_MIN);
-    return new Answer.Snapshots(
-        Decoding.readAll(reader, count, SnapshotCodec::readInfo),
-        reader.u31("deleted snapshots", Integer.MAX_VALUE),
-        reader.u8());
-  }
-
-  private static SnapshotInfo readInfo(WireReader reader) {
+  private static SnapshotInfo info(FieldIo<SnapshotInfo> io) {
     return new SnapshotInfo(
-        reader.u63("snapshot"),
-        IdCodec.readInode(reader),
-        BytesCodec.readName(reader),
-        TimestampCodec.read(reader),
-        reader.u63("held bytes"));
+        io.u63("snapshot", SnapshotInfo::number),
+        io.field(INODE, SnapshotInfo::directory),
+        io.field(NAME, SnapshotInfo::name),
+        io.field(TIME, SnapshotInfo::created),
+        io.u63("held bytes", SnapshotInfo::heldBytes));
+  }
+
+  static ListIncompleteSnapshots listIncomplete(FieldIo<ListIncompleteSnapshots> io) {
+    return new ListIncompleteSnapshots(io.u63("snapshot", ListIncompleteSnapshots::after));
+  }
+
+  static IncompleteSnapshots incompletePage(FieldIo<IncompleteSnapshots> io) {
+    var page = list8("snapshots", IncompleteSnapshots.PAGE_MAX, SnapshotCodec::incomplete);
+    return new IncompleteSnapshots(io.field(page, IncompleteSnapshots::page));
+  }
+
+  private static IncompleteSnapshots.Entry incomplete(FieldIo<IncompleteSnapshots.Entry> io) {
+    return new IncompleteSnapshots.Entry(
+        io.u63("snapshot", IncompleteSnapshots.Entry::snapshot),
+        io.field(LeaseCodec.AWAITED, IncompleteSnapshots.Entry::unflushed));
   }
 }

@@ -1,78 +1,62 @@
 package io.distfs.shared.wire;
 
-import io.distfs.shared.message.Answer;
-import io.distfs.shared.message.Query;
+import static io.distfs.shared.wire.BytesCodec.NAME;
+import static io.distfs.shared.wire.Codecs.list16;
+import static io.distfs.shared.wire.Codecs.numbered;
+import static io.distfs.shared.wire.CredentialsCodec.CREDENTIALS;
+import static io.distfs.shared.wire.IdCodec.INODE;
+
+import io.distfs.shared.message.Answer.Trash;
+import io.distfs.shared.message.Query.ListTrash;
 import io.distfs.shared.message.TrashEntry;
+import io.distfs.shared.message.TrashEntry.Removal;
+import io.distfs.shared.message.TrashEntry.Stored;
 import java.util.List;
 
-/** Bytes of {@link Query.ListTrash} and its response. Stateless. */
+/** Bytes of {@link ListTrash} and its response. Stateless. */
 final class TrashListCodec {
-  private static final int ENTRY_BYTES_MIN = 5 * Long.BYTES + 6;
-  private static final List<TrashEntry.Kind> KINDS = List.of(TrashEntry.Kind.values());
+  private static final Codec<TrashEntry.Kind> KIND =
+      numbered("kind of entry", 0, List.of(TrashEntry.Kind.values()));
 
   private TrashListCodec() {}
 
-  static void write(WireWriter writer, Query.ListTrash query) {
-    IdCodec.write(writer, query.base());
-    IdCodec.write(writer, query.directory());
-    writer.u63("cookie", query.cookie());
-    CredentialsCodec.write(writer, query.user());
+  static ListTrash query(FieldIo<ListTrash> io) {
+    return new ListTrash(
+        io.field(INODE, ListTrash::base),
+        io.field(INODE, ListTrash::directory),
+        io.u63("cookie", ListTrash::cookie),
+        io.field(CREDENTIALS, ListTrash::user));
   }
 
-  static Query.ListTrash readQuery(WireReader reader) {
-    return new Query.ListTrash(
-        IdCodec.readInode(reader),
-        IdCodec.readInode(reader),
-        reader.u63("cookie"),
-        CredentialsCodec.read(reader));
+  static Trash page(FieldIo<Trash> io) {
+    return new Trash(
+        io.field(list16("entries", Trash.ENTRIES_MAX, TrashListCodec::entry), Trash::entries),
+        io.u63("cookie", Trash::cookie),
+        io.u63("root", Trash::root),
+        io.flag("emptying", Trash::isEmptying),
+        io.u63("pending", Trash::pending));
   }
 
-  static void write(WireWriter writer, Answer.Trash page) {
-    writer.count16("entries", page.entries().size(), Answer.Trash.ENTRIES_MAX);
-    Decoding.writeAll(writer, page.entries(), TrashListCodec::writeEntry);
-    writer.u63("cookie", page.cookie());
-    writer.u63("root", page.root());
-    writer.flag(page.isEmptying());
-    writer.u63("pending", page.pending());
-  }
-
-  static Answer.Trash readAnswer(WireReader reader) {
-    return new Answer.Trash(
-        Decoding.readAll(
-            reader,
-            reader.count16("entries", Answer.Trash.ENTRIES_MAX, ENTRY_BYTES_MIN),
-            TrashListCodec::readEntry),
-        reader.u63("cookie"),
-        reader.u63("root"),
-        reader.flag("emptying"),
-        reader.u63("pending"));
-  }
-
-  private static void writeEntry(WireWriter writer, TrashEntry entry) {
-    IdCodec.write(writer, entry.stored().inode());
-    writer.u63("cookie", entry.stored().cookie());
-    BytesCodec.write(writer, entry.stored().name());
-    writer.u8(KINDS.indexOf(entry.kind()));
-    BytesCodec.write(writer, entry.removal().formerName());
-    writer.u63("sequence", entry.removal().sequence());
-    writer.i64(entry.removal().seconds());
-    writer.i64(entry.bytes());
-    writer.flag(entry.isRestorable());
-  }
-
-  private static TrashEntry readEntry(WireReader reader) {
-    var stored =
-        new TrashEntry.Stored(
-            IdCodec.readInode(reader), reader.u63("cookie"), BytesCodec.readName(reader));
-    int kind = reader.u8();
-    if (kind >= KINDS.size()) {
-      throw reader.unknown("kind of entry", kind);
-    }
+  private static TrashEntry entry(FieldIo<TrashEntry> io) {
     return new TrashEntry(
-        stored,
-        KINDS.get(kind),
-        new TrashEntry.Removal(BytesCodec.readName(reader), reader.u63("sequence"), reader.i64()),
-        reader.i64(),
-        reader.flag("restorable"));
+        io.field(TrashListCodec::stored, TrashEntry::stored),
+        io.field(KIND, TrashEntry::kind),
+        io.field(TrashListCodec::removal, TrashEntry::removal),
+        io.i64(TrashEntry::bytes),
+        io.flag("restorable", TrashEntry::isRestorable));
+  }
+
+  private static Stored stored(FieldIo<Stored> io) {
+    return new Stored(
+        io.field(INODE, Stored::inode),
+        io.u63("cookie", Stored::cookie),
+        io.field(NAME, Stored::name));
+  }
+
+  private static Removal removal(FieldIo<Removal> io) {
+    return new Removal(
+        io.field(NAME, Removal::formerName),
+        io.u63("sequence", Removal::sequence),
+        io.i64(Removal::seconds));
   }
 }

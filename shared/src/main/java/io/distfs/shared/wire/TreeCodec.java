@@ -1,79 +1,54 @@
 package io.distfs.shared.wire;
 
-import io.distfs.shared.message.Answer;
-import io.distfs.shared.message.Mutation;
-import io.distfs.shared.message.Query;
+import static io.distfs.shared.wire.BytesCodec.NAME;
+import static io.distfs.shared.wire.Codecs.bytes32;
+import static io.distfs.shared.wire.Codecs.list16;
+import static io.distfs.shared.wire.IdCodec.INODE;
+
+import io.distfs.shared.fs.ByteString;
+import io.distfs.shared.message.Answer.Changed;
+import io.distfs.shared.message.Mutation.CopyAttributes;
+import io.distfs.shared.message.Mutation.CopyNodes;
+import io.distfs.shared.message.Query.ChangedDirectories;
 
 /** Bytes of the messages that compare and copy trees. Stateless. */
 final class TreeCodec {
-  private static final int POSITION_BYTES_MAX = 16;
+  private static final Codec<ByteString> POSITION = bytes32("position", 16);
 
   private TreeCodec() {}
 
-  static void write(WireWriter writer, Mutation.CopyNodes copy) {
-    writer.count16("nodes", copy.nodes().size(), Mutation.CopyNodes.NODES_MAX);
-    for (Mutation.CopyNodes.Node node : copy.nodes()) {
-      IdCodec.write(writer, node.source());
-      IdCodec.write(writer, node.directory());
-      BytesCodec.write(writer, node.name());
-    }
+  static CopyNodes copyNodes(FieldIo<CopyNodes> io) {
+    return new CopyNodes(
+        io.field(list16("nodes", CopyNodes.NODES_MAX, TreeCodec::node), CopyNodes::nodes));
   }
 
-  static void write(WireWriter writer, Mutation.CopyAttributes copy) {
-    writer.count16("nodes", copy.pairs().size(), Mutation.CopyNodes.NODES_MAX);
-    for (Mutation.CopyAttributes.Pair pair : copy.pairs()) {
-      IdCodec.write(writer, pair.source());
-      IdCodec.write(writer, pair.target());
-    }
+  private static CopyNodes.Node node(FieldIo<CopyNodes.Node> io) {
+    return new CopyNodes.Node(
+        io.field(INODE, CopyNodes.Node::source),
+        io.field(INODE, CopyNodes.Node::directory),
+        io.field(NAME, CopyNodes.Node::name));
   }
 
-  static void write(WireWriter writer, Query.ChangedDirectories query) {
-    IdCodec.write(writer, query.older());
-    IdCodec.write(writer, query.newer());
-    BytesCodec.write(writer, "position", query.position(), POSITION_BYTES_MAX);
+  static CopyAttributes copyAttributes(FieldIo<CopyAttributes> io) {
+    return new CopyAttributes(
+        io.field(list16("nodes", CopyNodes.NODES_MAX, TreeCodec::pair), CopyAttributes::pairs));
   }
 
-  static void write(WireWriter writer, Answer.Changed changed) {
-    writer.count16("directories", changed.directories().size(), Answer.Changed.DIRECTORIES_MAX);
-    Decoding.writeAll(writer, changed.directories(), IdCodec::write);
-    BytesCodec.write(writer, "position", changed.position(), POSITION_BYTES_MAX);
+  private static CopyAttributes.Pair pair(FieldIo<CopyAttributes.Pair> io) {
+    return new CopyAttributes.Pair(
+        io.field(INODE, CopyAttributes.Pair::source), io.field(INODE, CopyAttributes.Pair::target));
   }
 
-  static Mutation.CopyNodes readNodes(WireReader reader) {
-    return new Mutation.CopyNodes(
-        Decoding.readAll(
-            reader,
-            nodeCount(reader),
-            each ->
-                new Mutation.CopyNodes.Node(
-                    IdCodec.readInode(each), IdCodec.readInode(each), BytesCodec.readName(each))));
+  static ChangedDirectories query(FieldIo<ChangedDirectories> io) {
+    return new ChangedDirectories(
+        io.field(INODE, ChangedDirectories::older),
+        io.field(INODE, ChangedDirectories::newer),
+        io.field(POSITION, ChangedDirectories::position));
   }
 
-  static Mutation.CopyAttributes readAttributes(WireReader reader) {
-    return new Mutation.CopyAttributes(
-        Decoding.readAll(
-            reader,
-            nodeCount(reader),
-            each ->
-                new Mutation.CopyAttributes.Pair(
-                    IdCodec.readInode(each), IdCodec.readInode(each))));
-  }
-
-  static Query.ChangedDirectories readQuery(WireReader reader) {
-    return new Query.ChangedDirectories(
-        IdCodec.readInode(reader),
-        IdCodec.readInode(reader),
-        BytesCodec.read(reader, "position", POSITION_BYTES_MAX));
-  }
-
-  static Answer.Changed readChanged(WireReader reader) {
-    int count = reader.count16("directories", Answer.Changed.DIRECTORIES_MAX, Long.BYTES);
-    return new Answer.Changed(
-        Decoding.readAll(reader, count, IdCodec::readInode),
-        BytesCodec.read(reader, "position", POSITION_BYTES_MAX));
-  }
-
-  private static int nodeCount(WireReader reader) {
-    return reader.count16("nodes", Mutation.CopyNodes.NODES_MAX, 2 * Long.BYTES);
+  static Changed changed(FieldIo<Changed> io) {
+    return new Changed(
+        io.field(list16("directories", Changed.DIRECTORIES_MAX, INODE), Changed::directories),
+        io.field(POSITION, Changed::position));
   }
 }

@@ -1,97 +1,96 @@
 package io.distfs.shared.wire;
 
-import io.distfs.shared.fs.Credentials;
-import io.distfs.shared.message.Answer;
-import io.distfs.shared.message.Query;
+import static io.distfs.shared.wire.Codecs.bytes32;
+import static io.distfs.shared.wire.Codecs.list16;
+import static io.distfs.shared.wire.CredentialsCodec.CREDENTIALS;
+import static io.distfs.shared.wire.IdCodec.INODE;
+
+import io.distfs.shared.fs.FilesystemStatistics;
+import io.distfs.shared.message.Answer.Limits;
+import io.distfs.shared.message.Answer.Savings;
+import io.distfs.shared.message.Answer.Statistics;
+import io.distfs.shared.message.Answer.Usage;
+import io.distfs.shared.message.Query.GetLimits;
+import io.distfs.shared.message.Query.ListLimits;
+import io.distfs.shared.message.Query.ListQuotas;
 import io.distfs.shared.setting.Quota;
 import io.distfs.shared.setting.QuotaStatus;
-import java.util.List;
+import io.distfs.shared.setting.QuotaStatus.Removed;
+import io.distfs.shared.setting.QuotaStatus.Soft;
 
-/** Bytes of {@link Answer.Usage} and {@link Answer.Limits}. Stateless. */
+/** Bytes of the queries about usage and quotas, and of their responses. Stateless. */
 final class UsageCodec {
-  private static final int QUOTA_BYTES = 1 + 5 * Long.BYTES;
-
   private UsageCodec() {}
 
-  static void write(WireWriter writer, Answer.Usage usage) {
-    AnswerFields.write(writer, usage.statistics());
-    writer.flag(usage.isEnabled());
-    writer.u63("inodes to count", usage.inodesToCount());
-    writer.count16("quotas", usage.quotas().size(), Answer.Usage.QUOTAS_MAX);
-    Decoding.writeAll(writer, usage.quotas(), UsageCodec::writeQuota);
+  static ListQuotas listQuotas(FieldIo<ListQuotas> io) {
+    return new ListQuotas(io.field(SettingsCodec.OWNER, ListQuotas::after));
   }
 
-  private static void writeQuota(WireWriter writer, Quota quota) {
-    SettingsCodec.write(writer, quota.owner());
-    writer.u63("bytes", quota.bytes());
-    writer.u63("files", quota.files());
-    writer.u63("limit of bytes", quota.bytesLimit());
-    writer.u63("limit of files", quota.filesLimit());
+  static ListLimits listLimits(FieldIo<ListLimits> io) {
+    return new ListLimits(io.field(SettingsCodec.OWNER, ListLimits::after));
   }
 
-  static void write(WireWriter writer, Query.GetLimits query) {
-    IdCodec.write(writer, query.directory());
-    Credentials user = query.user();
-    writer.flag(user != null);
-    if (user != null) {
-      CredentialsCodec.write(writer, user);
-    }
+  static GetLimits getLimits(FieldIo<GetLimits> io) {
+    return new GetLimits(
+        io.field(INODE, GetLimits::directory), io.optional("user", CREDENTIALS, GetLimits::user));
   }
 
-  static Query.GetLimits readQuery(WireReader reader) {
-    return new Query.GetLimits(
-        IdCodec.readInode(reader), reader.flag("user") ? CredentialsCodec.read(reader) : null);
+  static Statistics statistics(FieldIo<Statistics> io) {
+    return new Statistics(io.field(UsageCodec::filesystem, Statistics::statistics));
   }
 
-  static void write(WireWriter writer, Answer.Limits limits) {
-    writer.count16("quotas", limits.quotas().size(), Answer.Usage.QUOTAS_MAX);
-    for (QuotaStatus status : limits.quotas()) {
-      writeQuota(writer, status.quota());
-      for (QuotaStatus.Soft soft : List.of(status.bytes(), status.files())) {
-        writer.u63("soft limit", soft.limit());
-        writer.i64(soft.graceEndSeconds());
-      }
-      writer.u63("removed bytes", status.removed().bytes());
-      writer.u63("removed files", status.removed().files());
-      BytesCodec.write(writer, "path", status.path(), WireLimits.ANSWER_BYTES_MAX);
-    }
+  private static FilesystemStatistics filesystem(FieldIo<FilesystemStatistics> io) {
+    return new FilesystemStatistics(
+        io.u63("total bytes", FilesystemStatistics::totalBytes),
+        io.u63("free bytes", FilesystemStatistics::freeBytes),
+        io.u63("inodes used", FilesystemStatistics::inodesUsed),
+        io.u63("inodes free", FilesystemStatistics::inodesFree));
   }
 
-  static Answer.Limits readLimits(WireReader reader) {
-    return new Answer.Limits(
-        Decoding.readAll(
-            reader,
-            reader.count16("quotas", Answer.Usage.QUOTAS_MAX, QUOTA_BYTES),
-            in ->
-                new QuotaStatus(
-                    readQuota(in),
-                    readSoft(in),
-                    readSoft(in),
-                    new QuotaStatus.Removed(in.u63("removed bytes"), in.u63("removed files")),
-                    BytesCodec.read(in, "path", WireLimits.ANSWER_BYTES_MAX))));
+  static Savings savings(FieldIo<Savings> io) {
+    return new Savings(
+        io.i64(Savings::compressionBytes),
+        io.i64(Savings::dedupBytes),
+        io.i64(Savings::dedupPendingBlocks));
   }
 
-  private static QuotaStatus.Soft readSoft(WireReader reader) {
-    return new QuotaStatus.Soft(reader.u63("soft limit"), reader.i64());
+  static Usage usage(FieldIo<Usage> io) {
+    return new Usage(
+        io.field(UsageCodec::filesystem, Usage::statistics),
+        io.flag("enabled", Usage::isEnabled),
+        io.u63("inodes to count", Usage::inodesToCount),
+        io.field(list16("quotas", Usage.QUOTAS_MAX, UsageCodec::quota), Usage::quotas));
   }
 
-  static Answer.Usage read(WireReader reader) {
-    return new Answer.Usage(
-        AnswerFields.readStatistics(reader),
-        reader.flag("enabled"),
-        reader.u63("inodes to count"),
-        Decoding.readAll(
-            reader,
-            reader.count16("quotas", Answer.Usage.QUOTAS_MAX, QUOTA_BYTES),
-            UsageCodec::readQuota));
-  }
-
-  private static Quota readQuota(WireReader reader) {
+  private static Quota quota(FieldIo<Quota> io) {
     return new Quota(
-        SettingsCodec.readOwner(reader),
-        reader.u63("bytes"),
-        reader.u63("files"),
-        reader.u63("limit of bytes"),
-        reader.u63("limit of files"));
+        io.field(SettingsCodec.OWNER, Quota::owner),
+        io.u63("bytes", Quota::bytes),
+        io.u63("files", Quota::files),
+        io.u63("limit of bytes", Quota::bytesLimit),
+        io.u63("limit of files", Quota::filesLimit));
+  }
+
+  static Limits limits(FieldIo<Limits> io) {
+    return new Limits(
+        io.field(list16("quotas", Usage.QUOTAS_MAX, UsageCodec::status), Limits::quotas));
+  }
+
+  private static QuotaStatus status(FieldIo<QuotaStatus> io) {
+    return new QuotaStatus(
+        io.field(UsageCodec::quota, QuotaStatus::quota),
+        io.field(UsageCodec::soft, QuotaStatus::bytes),
+        io.field(UsageCodec::soft, QuotaStatus::files),
+        io.field(UsageCodec::removed, QuotaStatus::removed),
+        io.field(bytes32("path", WireLimits.ANSWER_BYTES_MAX), QuotaStatus::path));
+  }
+
+  private static Soft soft(FieldIo<Soft> io) {
+    return new Soft(io.u63("soft limit", Soft::limit), io.i64(Soft::graceEndSeconds));
+  }
+
+  private static Removed removed(FieldIo<Removed> io) {
+    return new Removed(
+        io.u63("removed bytes", Removed::bytes), io.u63("removed files", Removed::files));
   }
 }

@@ -3,33 +3,18 @@ package io.distfs.shared.wire;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.message.BlockRead;
 import io.distfs.shared.message.VectorRead;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Bytes of BLOCK_READV. A malformed message is FsException EBADMSG. Stateless. */
 public final class VectorReadCodec {
+  public static final WireCodec<VectorRead> REQUEST =
+      WireCodec.of("vector read", Codec.of(VectorReadCodec::write, VectorReadCodec::read));
+  public static final WireCodec<VectorRead.Reply> REPLY =
+      WireCodec.of(
+          "vector read reply", Codec.of(VectorReadCodec::writeReply, VectorReadCodec::readReply));
+
   private VectorReadCodec() {}
-
-  /** The request as a message. */
-  public static ByteBuffer encode(VectorRead read) {
-    return Decoding.encode(read, VectorReadCodec::write);
-  }
-
-  /** The request of a message. */
-  public static VectorRead decode(ByteBuffer bytes) {
-    return Decoding.decode("vector read", bytes, VectorReadCodec::read);
-  }
-
-  /** The reply as a message. */
-  public static ByteBuffer encodeReply(VectorRead.Reply reply) {
-    return Decoding.encode(reply, VectorReadCodec::writeReply);
-  }
-
-  /** The reply of a message. */
-  public static VectorRead.Reply decodeReply(ByteBuffer bytes) {
-    return Decoding.decode("vector read reply", bytes, VectorReadCodec::readReply);
-  }
 
   private static void write(WireWriter writer, VectorRead read) {
     writer.count16("ranges", read.ranges().size(), VectorRead.RANGES_MAX);
@@ -53,7 +38,7 @@ public final class VectorReadCodec {
   private static void writeReply(WireWriter writer, VectorRead.Reply reply) {
     writer.count16("parts", reply.parts().size(), VectorRead.RANGES_MAX);
     for (VectorRead.Part part : reply.parts()) {
-      ErrnoCodec.write(writer, part.status());
+      ErrnoCodec.ERRNO.write(writer, part.status());
       writer.u31("length", part.length(), Extent.BLOCK_BYTES_MAX);
       BlockCodec.writeReadReply(writer, part.read());
     }
@@ -65,7 +50,7 @@ public final class VectorReadCodec {
     for (int i = 0; i < count; i++) {
       parts.add(
           new VectorRead.Part(
-              ErrnoCodec.read(reader),
+              ErrnoCodec.ERRNO.read(reader),
               reader.u31("length", Extent.BLOCK_BYTES_MAX),
               BlockCodec.readReadReply(reader)));
     }

@@ -3,21 +3,26 @@ package io.distfs.shared.wire;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /** The encoder and decoder of one message. Immutable. */
 public record WireCodec<T>(Function<T, ByteBuffer> encoder, Function<ByteBuffer, T> decoder) {
   /** Ignores what it receives, so that a later version can add fields. */
-  public static final WireCodec<Empty> EMPTY = constant(() -> ByteBuffer.allocate(0));
+  public static final WireCodec<Empty> EMPTY = constant();
 
-  /** A message that is always sent as these bytes, and accepted as any. */
-  public static WireCodec<Empty> constant(Supplier<ByteBuffer> bytes) {
-    return new WireCodec<>(_ -> bytes.get(), _ -> Empty.MESSAGE);
+  /** A message that consists of exactly one value; {@code what} names it in error messages. */
+  public static <T> WireCodec<T> of(String what, Codec<T> codec) {
+    return new WireCodec<>(
+        value -> Decoding.encode(value, codec::write),
+        bytes -> Decoding.decode(what, bytes, codec::read));
   }
 
-  /** A message that has no bytes when it is absent, and at least one otherwise. */
-  public static <T> WireCodec<Optional<T>> optional(
-      Function<T, ByteBuffer> encoder, Function<ByteBuffer, T> decoder) {
+  /** A message that is always sent as these bytes, and accepted as any. */
+  public static WireCodec<Empty> constant(byte... bytes) {
+    return new WireCodec<>(_ -> ByteBuffer.wrap(bytes.clone()), _ -> Empty.MESSAGE);
+  }
+
+  /** This message or none, which has no bytes. */
+  public WireCodec<Optional<T>> optional() {
     return new WireCodec<>(
         message -> message.map(encoder).orElseGet(() -> ByteBuffer.allocate(0)),
         bytes -> bytes.hasRemaining() ? Optional.of(decoder.apply(bytes)) : Optional.empty());

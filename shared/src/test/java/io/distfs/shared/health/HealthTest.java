@@ -161,7 +161,7 @@ class HealthTest {
     provoke(code);
     HealthReport report = evaluate();
     assertThat(report.checks()).extracting(HealthCheck::code).containsExactly(code.name());
-    assertThat(HealthCodec.decodeReport(HealthCodec.encodeReport(report))).isEqualTo(report);
+    assertThat(HealthCodec.REPORT.decode(HealthCodec.REPORT.encode(report))).isEqualTo(report);
   }
 
   @Test
@@ -180,38 +180,32 @@ class HealthTest {
   @Test
   void messagesKeepTheirBytes() {
     assertThat(
-            HealthCodec.encodeReport(
+            HealthCodec.REPORT.encode(
                 new HealthReport(List.of(new HealthCheck("A", Severity.CRITICAL, "b", "c")))))
         .isEqualTo(bytes("01" + "010041" + "01" + "010062" + "010063"));
     Vitals sample = new Vitals(1, 2, true, false);
     String golden = "0100000000000000" + "0200000000000000" + "0100";
-    assertThat(HealthCodec.encodeVitals(sample)).isEqualTo(bytes(golden));
-    assertThat(HealthCodec.decodeVitals(bytes(golden))).isEqualTo(sample);
+    assertThat(HealthCodec.VITALS.encode(sample)).isEqualTo(bytes(golden));
+    assertThat(HealthCodec.VITALS.decode(bytes(golden))).isEqualTo(sample);
     Vitals withDisk = sample.withDisks(List.of(new DiskStatus("/", DiskStatus.State.OK, "", 3, 4)));
     golden += "01" + "01002f" + "02004f4b" + "0000" + "0300000000000000" + "0400000000000000";
-    assertThat(HealthCodec.encodeVitals(withDisk)).isEqualTo(bytes(golden));
-    assertThat(HealthCodec.decodeVitals(bytes(golden))).isEqualTo(withDisk);
+    assertThat(HealthCodec.VITALS.encode(withDisk)).isEqualTo(bytes(golden));
+    assertThat(HealthCodec.VITALS.decode(bytes(golden))).isEqualTo(withDisk);
     Vitals all = withDisk.withMetadataDisk(new MetadataDisk(5, 6, true));
-    assertThat(HealthCodec.encodeVitals(all, bytes("01"))).as("for 0.2.0").isEqualTo(bytes(golden));
     golden += "0500000000000000" + "0600000000000000" + "01" + "0000";
-    assertThat(HealthCodec.encodeVitals(all, HealthCodec.encodeVitalsRequest()))
-        .isEqualTo(bytes(golden));
-    assertThat(HealthCodec.decodeVitals(bytes(golden))).isEqualTo(all);
-    assertThat(HealthCodec.decodeVitals(HealthCodec.encodeVitals(all, bytes(""))))
-        .isEqualTo(sample);
+    assertThat(HealthCodec.VITALS.encode(all)).isEqualTo(bytes(golden));
+    assertThat(HealthCodec.VITALS.decode(bytes(golden))).isEqualTo(all);
     Vitals timed = all.withTimes(List.of(new OperationTimes("/", "r", 7, 8)));
     golden += "01" + "01002f" + "010072" + "0700000000000000" + "0800000000000000";
-    assertThat(HealthCodec.encodeVitals(timed)).isEqualTo(bytes(golden));
-    assertThat(HealthCodec.decodeVitals(bytes(golden))).isEqualTo(timed);
-    assertThat(HealthCodec.decodeVitals(HealthCodec.encodeVitals(timed, bytes("01"))))
-        .isEqualTo(withDisk);
+    assertThat(HealthCodec.VITALS.encode(timed)).isEqualTo(bytes(golden));
+    assertThat(HealthCodec.VITALS.decode(bytes(golden))).isEqualTo(timed);
     DiskRequest drain = new DiskRequest(DiskRequest.Action.DRAIN, new ServerId(2), "/");
-    assertThat(MaintenanceCodec.encodeDiskRequest(drain))
+    assertThat(MaintenanceCodec.DISK_REQUEST.encode(drain))
         .isEqualTo(bytes("0500445241494e" + "0200" + "01002f"));
   }
 
   @Test
-  void tasksOfAFollowerAreSentOnRequestAndReported() {
+  void tasksOfAFollowerAreSentAndReported() {
     Vitals plain = new Vitals(1, 2, true, false).withMetadataDisk(new MetadataDisk(5, 6, false));
     Vitals failing = plain.withTaskProblems(List.of(new Activity("t", "x", 0, -1, true)));
     String golden =
@@ -227,14 +221,8 @@ class HealthTest {
             + "01"
             + "010074"
             + "010078";
-    assertThat(HealthCodec.encodeVitals(failing, HealthCodec.encodeVitalsRequest()))
-        .isEqualTo(bytes(golden));
-    assertThat(HealthCodec.decodeVitals(bytes(golden))).isEqualTo(failing);
-    assertThat(HealthCodec.encodeVitals(failing, bytes("02")))
-        .isEqualTo(HealthCodec.encodeVitals(plain));
-    assertThat(HealthCodec.encodeVitals(failing, bytes("01")))
-        .as("for 0.2.0")
-        .isEqualTo(HealthCodec.encodeVitals(new Vitals(1, 2, true, false)));
+    assertThat(HealthCodec.VITALS.encode(failing)).isEqualTo(bytes(golden));
+    assertThat(HealthCodec.VITALS.decode(bytes(golden))).isEqualTo(failing);
 
     vitals = vitals.withTaskProblems(failing.taskProblems());
     assertThat(evaluate().text())

@@ -10,10 +10,10 @@ import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.HeldLock;
+import io.distfs.shared.wire.WireCodec;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /** The hex strings are released formats: never regenerate them. */
@@ -28,11 +28,7 @@ class InspectCodecTest {
   @Test
   void requestsKeepTheirFormat() {
     InspectRequest request = new InspectRequest.OneFile(INODE, List.of(FileName.of("f")));
-    check(
-        request,
-        InspectCodec::encodeRequest,
-        InspectCodec::decodeRequest,
-        "03090000000000000001000166");
+    check(request, InspectCodec.REQUEST, "03090000000000000001000166");
   }
 
   @Test
@@ -41,8 +37,7 @@ class InspectCodecTest {
     var page = List.of(new SessionInfo(HOLDER, SessionInfo.State.STALE, 8, 9, report, TRAFFIC));
     check(
         page,
-        InspectCodec::encodeSessions,
-        InspectCodec::decodeSessions,
+        InspectCodec.SESSIONS,
         "0100070000000000000004000000683a2f6d05005354414c45080000000000000009000000000000"
             + "00010700000000000000010031010000000000000002000000000000000300000000000000040000"
             + "00000000000500000000000000060000000000000001000000000000000200000000000000030000"
@@ -56,8 +51,7 @@ class InspectCodecTest {
     FileState file = new FileState(locks, List.of(SESSION), true, new FileState.Layout(1, 2, 3));
     check(
         file,
-        InspectCodec::encodeFile,
-        InspectCodec::decodeFile,
+        InspectCodec.FILE,
         "0900000000000000020000002f660100070000000000000002010000000000000000ff0100000000"
             + "00000400000000000000050000000000"
             + "010700000000000000"
@@ -71,8 +65,7 @@ class InspectCodecTest {
         new SlowCall("read", new Caller(5, "c"), INODE, 6, WaitReason.LEASE, LOCK, HOLDER);
     check(
         new MountCalls(List.of(call), List.of()),
-        ControlCodec::encodeCalls,
-        ControlCodec::decodeCalls,
+        ControlCodec.CALLS,
         "0100040072656164050000000100630900000000000000060000000000000005004c454153450107"
             + "0000000000000002010000000000000000ff01000000000000040000000000000005000000010700"
             + "00000000000004000000683a2f6d0000");
@@ -84,21 +77,19 @@ class InspectCodecTest {
         new LoadSample(List.of(), List.of(new LoadSample.Row(5, "c", TRAFFIC, 6)), List.of());
     check(
         sample,
-        ControlCodec::encodeSample,
-        ControlCodec::decodeSample,
+        ControlCodec.SAMPLE,
         "00000100050000000000000001006301000000000000000200000000000000030000000000000006"
             + "000000000000000000");
   }
 
   /** Also checks that every truncation is refused. */
-  private static <T> void check(
-      T value, Function<T, ByteBuffer> encode, Function<ByteBuffer, T> decode, String hex) {
-    byte[] bytes = ByteString.copyOf(encode.apply(value)).toByteArray();
+  private static <T> void check(T value, WireCodec<T> codec, String hex) {
+    byte[] bytes = ByteString.copyOf(codec.encode(value)).toByteArray();
     assertThat(HexFormat.of().formatHex(bytes)).isEqualTo(hex);
-    assertThat(decode.apply(ByteBuffer.wrap(bytes))).isEqualTo(value);
+    assertThat(codec.decode(ByteBuffer.wrap(bytes))).isEqualTo(value);
     for (int length = 0; length < bytes.length; length++) {
       ByteBuffer cut = ByteBuffer.wrap(bytes, 0, length);
-      assertThatThrownBy(() -> decode.apply(cut)).isInstanceOf(FsException.class);
+      assertThatThrownBy(() -> codec.decode(cut)).isInstanceOf(FsException.class);
     }
   }
 }

@@ -50,48 +50,33 @@ final class AccessSamples {
   static List<Sample<?>> all() {
     List<Sample<?>> all = new ArrayList<>();
     EnrolRequest request = new EnrolRequest(7, SECRET, "x", null, null);
-    all.add(new Sample<>("access/enrol", request, EnrolCodec::encode, EnrolCodec::decode));
-    all.add(
-        new Sample<>(
-            "access/enrol-passed-on", request.ofKey(KEY), EnrolCodec::encode, EnrolCodec::decode));
-    all.add(
-        new Sample<>(
-            "access/enrol-reply", REPLY, EnrolCodec::encodeReply, EnrolCodec::decodeReply));
+    all.add(new Sample<>("access/enrol", request, EnrolCodec.REQUEST));
+    all.add(new Sample<>("access/enrol-passed-on", request.ofKey(KEY), EnrolCodec.REQUEST));
+    all.add(new Sample<>("access/enrol-reply", REPLY, EnrolCodec.REPLY));
     ServerWish wish = new ServerWish(new UUID(3, 4), null, HERE, PLACE, 5, new ServerId(3), true);
     all.add(
         new Sample<>(
             "access/enrol-server",
             new EnrolRequest(7, SECRET, "d", null, wish),
-            EnrolCodec::encode,
-            EnrolCodec::decode));
+            EnrolCodec.REQUEST));
     all.add(
         new Sample<>(
             "access/enrol-server-reply",
             new EnrolReply(
                 MAP.cluster(), List.of(SERVER), new EnrolReply.Place(new ServerId(4), MAP, 5)),
-            EnrolCodec::encodeReply,
-            EnrolCodec::decodeReply));
+            EnrolCodec.REPLY));
     requests()
         .forEach(
-            (name, value) ->
-                all.add(
-                    new Sample<>("access/" + name, value, AdminCodec::encode, AdminCodec::decode)));
+            (name, value) -> all.add(new Sample<>("access/" + name, value, AdminCodec.REQUEST)));
     answers()
         .forEach(
-            (name, value) ->
-                all.add(
-                    new Sample<>(
-                        "access/" + name,
-                        value,
-                        AdminCodec::encodeAnswer,
-                        AdminCodec::decodeAnswer)));
+            (name, value) -> all.add(new Sample<>("access/" + name, value, AdminCodec.ANSWER)));
     all.add(
         new Sample<>(
             "access/report",
             new ServerReport(new ServerId(3), 0, 0, 0, 9, 0, false)
                 .withKey(new AccessChange.AddServer(KEY, new ServerId(3), PLACE, "c")),
-            ClusterCodec::encodeReport,
-            ClusterCodec::decodeReport));
+            ReportCodec.REPORT));
     all.add(state("access/cluster-state", List.of(), List.of()));
     all.add(state("access/cluster-state-joining", List.of(WAITING), List.of()));
     AwaitedMount mount = new AwaitedMount(new SessionId(5), ByteString.of("x:/m"), 6000);
@@ -104,10 +89,7 @@ final class AccessSamples {
     ClusterState.Local local =
         new ClusterState.Local(4, null, "", null, List.of(SERVER), waiting, awaited);
     return new Sample<>(
-        name,
-        new ClusterState(MAP, new ServerId(1), null, List.of(), local),
-        state -> ClusterCodec.encodeState(state, ClusterCodec.encodeQuestion()),
-        ClusterCodec::decodeState);
+        name, new ClusterState(MAP, new ServerId(1), null, List.of(), local), ClusterCodec.STATE);
   }
 
   private static Map<String, AdminRequest> requests() {

@@ -14,7 +14,8 @@ final class AuditCodecTest {
   private static final int DENIED = 84;
 
   private static void assertRejected(WireWriter bytes) {
-    assertThatThrownBy(() -> MutationCodec.read(new WireReader("mutation", bytes.toBuffer())))
+    assertThatThrownBy(
+            () -> MutationCodec.MUTATION.read(new WireReader("mutation", bytes.toBuffer())))
         .isInstanceOf(FsException.class)
         .matches(e -> ((FsException) e).errno() == Errno.EBADMSG);
   }
@@ -24,7 +25,7 @@ final class AuditCodecTest {
     WireWriter writer = new WireWriter();
     for (int i = 0; i < 500_000; i++) {
       writer.u8(DENIED);
-      ErrnoCodec.write(writer, Errno.EROFS);
+      ErrnoCodec.ERRNO.write(writer, Errno.EROFS);
     }
     assertRejected(writer);
   }
@@ -37,7 +38,7 @@ final class AuditCodecTest {
             new Mutation.Denied(Errno.OK, audited),
             new Mutation.Denied(Errno.EROFS, new Mutation.RaiseLevel(1)))) {
       WireWriter writer = new WireWriter();
-      MutationCodec.write(writer, denied);
+      MutationCodec.MUTATION.write(writer, denied);
       assertRejected(writer);
     }
   }

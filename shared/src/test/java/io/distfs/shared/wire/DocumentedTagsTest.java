@@ -14,22 +14,22 @@ import org.junit.jupiter.api.Test;
 final class DocumentedTagsTest {
   @Test
   void mutations() throws IOException {
-    assertDocumented("mutation", MutationCodec::read);
+    assertDocumented("mutation", MutationCodec.MUTATION::read);
   }
 
   @Test
   void results() throws IOException {
-    assertDocumented("result", ResultCodec::read);
+    assertDocumented("result", ResultCodec.RESULT::read);
   }
 
   @Test
   void queries() throws IOException {
-    assertDocumented("query", QueryCodec::read);
+    assertDocumented("query", QueryCodec.QUERY::read);
   }
 
   @Test
   void responses() throws IOException {
-    assertDocumented("response", AnswerCodec::read);
+    assertDocumented("response", AnswerCodec.ANSWER::read);
   }
 
   private static void assertDocumented(String table, Consumer<WireReader> decoder)

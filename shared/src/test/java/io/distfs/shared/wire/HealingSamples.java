@@ -46,24 +46,21 @@ final class HealingSamples {
         new Sample<>(
             "healing/estimate",
             new ServerRequest.DrainEstimate(1L << 30, 1 << 20),
-            ServerRequestCodec::encodeEstimate,
-            ServerRequestCodec::decodeEstimate),
-        new Sample<>(
-            "healing/report", report, ClusterCodec::encodeReport, ClusterCodec::decodeReport),
+            ServerRequestCodec.ESTIMATE),
+        new Sample<>("healing/report", report, ReportCodec.REPORT),
         new Sample<>(
             "healing/report-of-many-disks",
             report.withStore(new StoreReport(12, "rack-a", true, 2, BLOCK.value(), false, 12)),
-            ClusterCodec::encodeReport,
-            ClusterCodec::decodeReport),
+            ReportCodec.REPORT),
         new Sample<>(
             "healing/server-states",
             List.of(new ServerStatus(SERVER, ServerStatus.State.OUT, false)),
-            states -> Decoding.encode(states, HealingCodec::writeStatuses),
-            bytes -> Decoding.decode("server states", bytes, HealingCodec::readStatuses)));
+            WireCodec.of(
+                "server states",
+                Codec.of(ClusterCodec::writeStatuses, ClusterCodec::readStatuses))));
   }
 
   private static Sample<?> request(String name, ServerRequest request) {
-    return new Sample<>(
-        "healing/" + name, request, ServerRequestCodec::encode, ServerRequestCodec::decode);
+    return new Sample<>("healing/" + name, request, ServerRequestCodec.REQUEST);
   }
 }

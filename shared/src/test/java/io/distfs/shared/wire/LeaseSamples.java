@@ -40,14 +40,12 @@ final class LeaseSamples {
         new Sample<>(
             "lease/keep-alive",
             new LeasedKeepAlive(SESSION, GENERATION, 77),
-            LeaseCodec::encodeKeepAlive,
-            LeaseCodec::decodeKeepAlive),
+            LeaseCodec.KEEP_ALIVE),
         new Sample<>(
             "lease/keep-alive-reply",
             new LeasedKeepAlive.Reply(
                 new KeepAlive.Reply(17, 4, 30_000), GENERATION, 8000, true, null),
-            LeaseCodec::encodeKept,
-            LeaseCodec::decodeKept),
+            LeaseCodec.KEEP_ALIVE_REPLY),
         new Sample<>(
             "lease/keep-alive-reply-with-time",
             new LeasedKeepAlive.Reply(
@@ -56,18 +54,15 @@ final class LeaseSamples {
                 8000,
                 true,
                 new Timestamp(0x6955b900, 5)),
-            LeaseCodec::encodeKept,
-            LeaseCodec::decodeKept),
+            LeaseCodec.KEEP_ALIVE_REPLY),
         new Sample<>(
             "lease/keep-alive-with-position",
             new LeasedKeepAlive(SESSION, GENERATION, 77, false, 14, false),
-            LeaseCodec::encodeKeepAlive,
-            LeaseCodec::decodeKeepAlive),
+            LeaseCodec.KEEP_ALIVE),
         new Sample<>(
             "lease/keep-alive-with-late-delivery",
             new LeasedKeepAlive(SESSION, GENERATION, 77, false, KeepAlive.NO_POSITION, true),
-            LeaseCodec::encodeKeepAlive,
-            LeaseCodec::decodeKeepAlive),
+            LeaseCodec.KEEP_ALIVE),
         new Sample<>(
             "lease/keep-alive-reply-with-orphans",
             new LeasedKeepAlive.Reply(
@@ -81,21 +76,18 @@ final class LeaseSamples {
                 8000,
                 true,
                 null),
-            LeaseCodec::encodeKept,
-            LeaseCodec::decodeKept),
+            LeaseCodec.KEEP_ALIVE_REPLY),
         new Sample<>(
             "lease/query",
             new LeasedQuery(SESSION, GENERATION, new Query.GetAttributes(FILE_ID)),
-            LeaseCodec::encodeQuery,
-            LeaseCodec::decodeQuery),
+            LeaseCodec.QUERY),
         new Sample<>(
             "lease/answer-with-read-lease",
             new LeasedQuery.Reply(
                 GENERATION,
                 List.of(new Lease(FILE_ID, Lease.Kind.READ)),
                 new Answer.Refused(Errno.ENODATA)),
-            LeaseCodec::encodeAnswer,
-            LeaseCodec::decodeAnswer),
+            LeaseCodec.ANSWER),
         new Sample<>(
             "lease/outcome",
             new LeasedOutcome(
@@ -103,56 +95,44 @@ final class LeaseSamples {
                 List.of(new Lease(FILE.inode(), Lease.Kind.WRITE, 250)),
                 List.of(),
                 Outcome.DONE),
-            LeaseCodec::encodeOutcome,
-            LeaseCodec::decodeOutcome),
+            LeaseCodec.OUTCOME),
         new Sample<>(
             "lease/outcome-in-the-way",
             new LeasedOutcome(GENERATION, List.of(), WANTED, Outcome.refused(Errno.EAGAIN)),
-            LeaseCodec::encodeOutcome,
-            LeaseCodec::decodeOutcome),
-        new Sample<>(
-            "lease/await-recall",
-            new AwaitRecall(SESSION),
-            RecallCodec::encodeAwait,
-            RecallCodec::decodeAwait),
+            LeaseCodec.OUTCOME),
+        new Sample<>("lease/await-recall", new AwaitRecall(SESSION), RecallCodec.AWAIT),
         new Sample<>(
             "lease/recalls",
             new AwaitRecall.Reply(
                 List.of(
                     new AwaitRecall.Recall(0x7_0000_0001L, FILE_ID, AwaitRecall.Kind.SHARE),
                     new AwaitRecall.Recall(0x7_0000_0002L, DIRECTORY_ID, AwaitRecall.Kind.DROP))),
-            RecallCodec::encodeRecalls,
-            RecallCodec::decodeRecalls),
+            RecallCodec.RECALLS),
         new Sample<>(
             "lease/recalled",
             new Recalled(SESSION, List.of(new Recalled.Done(0x7_0000_0001L, 500))),
-            RecallCodec::encodeDone,
-            RecallCodec::decodeDone),
+            RecallCodec.RECALLED),
         new Sample<>(
             "lease/keep-alive-reply-offering-content-leases",
             new LeasedKeepAlive.Reply(
                 new KeepAlive.Reply(17, 4, 30_000), GENERATION, 8000, true, null, true),
-            LeaseCodec::encodeKept,
-            LeaseCodec::decodeKept),
+            LeaseCodec.KEEP_ALIVE_REPLY),
         new Sample<>(
             "lease/keep-alive-reply-at-the-inline-cap",
             new LeasedKeepAlive.Reply(
                 new KeepAlive.Reply(17, 4, 30_000), GENERATION, 8000, false, null, false, true),
-            LeaseCodec::encodeKept,
-            LeaseCodec::decodeKept),
+            LeaseCodec.KEEP_ALIVE_REPLY),
         new Sample<>(
             "lease/keep-alive-taking-content-leases",
             new LeasedKeepAlive(SESSION, GENERATION, 77, true),
-            LeaseCodec::encodeKeepAlive,
-            LeaseCodec::decodeKeepAlive),
+            LeaseCodec.KEEP_ALIVE),
         new Sample<>(
             "lease/recall-of-attributes",
             new AwaitRecall.Reply(
                 List.of(
                     new AwaitRecall.Recall(
                         0x7_0000_0001L, FILE_ID, AwaitRecall.Kind.DROP_ATTRIBUTES))),
-            RecallCodec::encodeRecalls,
-            RecallCodec::decodeRecalls),
+            RecallCodec.RECALLS),
         new Sample<>(
             "lease/recalled-keeping-content",
             new Recalled(
@@ -160,22 +140,16 @@ final class LeaseSamples {
                 List.of(
                     new Recalled.Done(0x7_0000_0001L, 500),
                     new Recalled.Done(0x7_0000_0002L, 0, true))),
-            RecallCodec::encodeDone,
-            RecallCodec::decodeDone),
+            RecallCodec.RECALLED),
         new Sample<>(
             "lease/evicted",
             new LeasesEvicted(new SessionId(6), List.of(new InodeId(34), new InodeId(65_536))),
-            RecallCodec::encodeEvicted,
-            RecallCodec::decodeEvicted),
+            RecallCodec.EVICTED),
         new Sample<>(
             "lease/unflushed",
             List.of(new AwaitedMount(new SessionId(6), ByteString.of("a:/m"), 10_000)),
-            LeaseCodec::encodeUnflushed,
-            LeaseCodec::decodeUnflushed),
+            LeaseCodec.UNFLUSHED),
         new Sample<>(
-            "lease/await-lease",
-            new AwaitLease(SESSION, WANTED),
-            RecallCodec::encodeWish,
-            RecallCodec::decodeWish));
+            "lease/await-lease", new AwaitLease(SESSION, WANTED), RecallCodec.AWAIT_LEASE));
   }
 }

@@ -27,28 +27,20 @@ final class MaintenanceSamples {
         new Sample<>(
             "maintenance/request",
             new JobRequest(Operation.SCRUB, 5, 2),
-            MaintenanceCodec::encodeRequest,
-            MaintenanceCodec::decodeRequest),
+            MaintenanceCodec.JOB_REQUEST),
         new Sample<>(
             "maintenance/progress",
             JobProgress.running("x", 9).with("damaged", 3).withLostFiles(List.of("/a")),
-            MaintenanceCodec::encodeProgress,
-            MaintenanceCodec::decodeProgress),
+            MaintenanceCodec.PROGRESS),
         new Sample<>(
             "maintenance/status",
             new MaintenanceStatus(List.of(new Activity("scrub", "x", 9, -1, false)), 4096),
-            MaintenanceCodec::encodeStatus,
-            MaintenanceCodec::decodeStatus),
-        new Sample<>(
-            "maintenance/scrub",
-            new ScrubRequest(5, 77),
-            MaintenanceCodec::encodeScrub,
-            MaintenanceCodec::decodeScrub),
+            MaintenanceCodec.STATUS),
+        new Sample<>("maintenance/scrub", new ScrubRequest(5, 77), MaintenanceCodec.SCRUB),
         new Sample<>(
             "maintenance/scrub-report",
             new ScrubReport(false, 8, 9, 4, 3, 2, List.of(old), "x"),
-            MaintenanceCodec::encodeScrubReport,
-            MaintenanceCodec::decodeScrubReport),
+            MaintenanceCodec.SCRUB_REPORT),
         new Sample<>(
             "maintenance/build",
             new BlockBuild(
@@ -56,12 +48,10 @@ final class MaintenanceSamples {
                 new InodeId(34),
                 List.of(new Extent(65_536, 4096, old, 8192)),
                 List.of(new BlockInfo(old, 16_384, 0x1234_5678, List.of(new ServerId(2)), 1))),
-            RepackCodec::encodeBuild,
-            header -> RepackCodec.decodeBuild(header, ByteString.EMPTY)),
+            RepackCodec.order(ByteString.EMPTY)),
         new Sample<>(
             "maintenance/build-reply",
             new BlockBuild.Built(0x1234_5678, BlockEncoding.PLAIN),
-            RepackCodec::encodeBuilt,
-            RepackCodec::decodeBuilt));
+            RepackCodec.BUILT));
   }
 }

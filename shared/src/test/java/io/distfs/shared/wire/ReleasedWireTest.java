@@ -49,7 +49,7 @@ final class ReleasedWireTest {
   void formerTagOfGetFileMapsIsDecoded() {
     byte[] sent = requireNonNull(WireExamples.of("previous").get("query/get-file-maps"));
 
-    assertThat(QueryCodec.decode(ByteBuffer.wrap(sent)))
+    assertThat(QueryCodec.MESSAGE.decode(ByteBuffer.wrap(sent)))
         .isEqualTo(new Query.GetFileMaps(List.of(new InodeId(34), InodeId.ROOT)));
   }
 
@@ -60,7 +60,9 @@ final class ReleasedWireTest {
         .allSatisfy(
             (name, sent) -> {
               Function<ByteBuffer, ?> decoder =
-                  name.startsWith("query/") ? QueryCodec::decode : LeaseCodec::decodeAnswer;
+                  name.startsWith("query/")
+                      ? QueryCodec.MESSAGE::decode
+                      : LeaseCodec.ANSWER::decode;
               assertThatThrownBy(() -> decoder.apply(ByteBuffer.wrap(sent)))
                   .isInstanceOfSatisfying(
                       FsException.class, e -> assertThat(e.errno()).isEqualTo(Errno.EBADMSG))

@@ -82,7 +82,7 @@ class RoundTripTest {
     assertThat(sampled).containsExactlyInAnyOrderElementsOf(alternatives);
   }
 
-  private static Stream<Class<?>> recordsOf(Class<?> type) {
+  static Stream<Class<?>> recordsOf(Class<?> type) {
     return type.isSealed()
         ? Stream.of(type.getPermittedSubclasses()).flatMap(RoundTripTest::recordsOf)
         : Stream.of(type);

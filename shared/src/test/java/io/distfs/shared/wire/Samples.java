@@ -57,25 +57,17 @@ final class Samples {
                     new Sample<>(
                         "command/" + name,
                         new Command(new SessionId(5), 77, 70, mutation),
-                        CommandCodec::encode,
-                        CommandCodec::decode)));
+                        CommandCodec.MESSAGE)));
     ReplySamples.outcomes()
         .forEach(
             (name, outcome) ->
-                all.add(
-                    new Sample<>(
-                        "outcome/" + name, outcome, OutcomeCodec::encode, OutcomeCodec::decode)));
+                all.add(new Sample<>("outcome/" + name, outcome, OutcomeCodec.MESSAGE)));
     ReplySamples.queries()
         .forEach(
-            (name, query) ->
-                all.add(
-                    new Sample<>("query/" + name, query, QueryCodec::encode, QueryCodec::decode)));
+            (name, query) -> all.add(new Sample<>("query/" + name, query, QueryCodec.MESSAGE)));
     ReplySamples.answers()
         .forEach(
-            (name, answer) ->
-                all.add(
-                    new Sample<>(
-                        "answer/" + name, answer, AnswerCodec::encode, AnswerCodec::decode)));
+            (name, answer) -> all.add(new Sample<>("answer/" + name, answer, AnswerCodec.MESSAGE)));
     all.addAll(blocks());
     all.addAll(cluster());
     all.addAll(locks());
@@ -97,8 +89,7 @@ final class Samples {
                 Checksums.wrap(0x8A91_36AA, 0x62A8_AB43),
                 List.of(new ServerId(2), new ServerId(3)),
                 new BlockPiece.Hint(FILE_ID, 65_536, 1_767_225_600_123L)),
-            BlockCodec::encodePiece,
-            BlockCodec::decodePiece),
+            BlockCodec.PIECE),
         new Sample<>(
             "block/batch",
             new BlockBatch(
@@ -110,56 +101,42 @@ final class Samples {
                         Checksums.wrap(0x8A91_36AA),
                         List.of(new ServerId(2)),
                         new BlockPiece.Hint(FILE_ID, 0, 0)))),
-            BlockCodec::encodeBatch,
-            BlockCodec::decodeBatch),
+            BlockCodec.BATCH),
         new Sample<>(
             "block/batch-reply",
             List.of(new BlockPiece.Reply(List.of(new ServerId(1)), List.of())),
-            BlockCodec::encodeBatchReply,
-            bytes -> BlockCodec.decodeBatchReply(bytes, 1)),
+            new WireCodec<>(
+                BlockCodec::encodeBatchReply, bytes -> BlockCodec.decodeBatchReply(bytes, 1))),
         new Sample<>(
             "block/piece-reply",
             new BlockPiece.Reply(
                 List.of(new ServerId(1), new ServerId(2)),
                 List.of(new BlockPiece.Failure(new ServerId(3), Errno.ENOSPC))),
-            BlockCodec::encodePieceReply,
-            BlockCodec::decodePieceReply),
+            BlockCodec.PIECE_REPLY),
         new Sample<>(
             "block/piece-reply-complete",
             new BlockPiece.Reply(List.of(new ServerId(1)), List.of()),
-            BlockCodec::encodePieceReply,
-            BlockCodec::decodePieceReply),
-        new Sample<>(
-            "block/read",
-            new BlockRead(BLOCK, 5000, 100),
-            BlockCodec::encodeRead,
-            BlockCodec::decodeRead),
+            BlockCodec.PIECE_REPLY),
+        new Sample<>("block/read", new BlockRead(BLOCK, 5000, 100), BlockCodec.READ),
         new Sample<>(
             "block/read-with-ticket",
             new BlockRead(BLOCK, 5000, 100, Values.TICKET),
-            BlockCodec::encodeRead,
-            BlockCodec::decodeRead),
+            BlockCodec.READ),
         new Sample<>(
             "block/readv-with-tickets",
             new VectorRead(List.of(new BlockRead(BLOCK, 5000, 100, Values.TICKET))),
-            VectorReadCodec::encode,
-            VectorReadCodec::decode),
+            VectorReadCodec.REQUEST),
         new Sample<>(
             "block/read-reply",
             new BlockRead.Reply(4096, Checksums.wrap(0x8A91_36AA)),
-            BlockCodec::encodeReadReply,
-            BlockCodec::decodeReadReply),
+            BlockCodec.READ_REPLY),
         new Sample<>(
-            "block/abandon",
-            new BlockAbandon(new SessionId(5), BLOCK),
-            BlockCodec::encodeAbandon,
-            BlockCodec::decodeAbandon),
+            "block/abandon", new BlockAbandon(new SessionId(5), BLOCK), BlockCodec.ABANDON),
         new Sample<>(
             "block/copy",
             new BlockCopy(
                 new BlockInfo(BLOCK, 8704, 0x1234_5678, List.of(new ServerId(2)), 3), 17, true),
-            CopyCodec::encode,
-            CopyCodec::decode),
+            CopyCodec.ORDER),
         new Sample<>(
             "block/copy-encoded",
             new BlockCopy(
@@ -172,18 +149,12 @@ final class Samples {
                     new BlockEncoding(BlockEncoding.Codec.ZSTD, 8192, List.of(80), true)),
                 0,
                 false),
-            CopyCodec::encode,
-            CopyCodec::decode),
-        new Sample<>(
-            "block/lost",
-            new LostCopies(new ServerId(3), List.of(BLOCK)),
-            CopyCodec::encode,
-            CopyCodec::decodeLost),
+            CopyCodec.ORDER),
+        new Sample<>("block/lost", new LostCopies(new ServerId(3), List.of(BLOCK)), CopyCodec.LOST),
         new Sample<>(
             "block/readv",
             new VectorRead(List.of(new BlockRead(BLOCK, 4096, 100), new BlockRead(BLOCK, 0, 1))),
-            VectorReadCodec::encode,
-            VectorReadCodec::decode),
+            VectorReadCodec.REQUEST),
         new Sample<>(
             "block/readv-reply",
             new VectorRead.Reply(
@@ -191,13 +162,11 @@ final class Samples {
                     new VectorRead.Part(
                         Errno.OK, 4096, new BlockRead.Reply(4096, Checksums.wrap(0x8A91_36AA))),
                     VectorRead.Part.failed(Errno.EIO))),
-            VectorReadCodec::encodeReply,
-            VectorReadCodec::decodeReply),
+            VectorReadCodec.REPLY),
         new Sample<>(
             "block/locate",
             new BlockLocate(List.of(BLOCK, new BlockId(BLOCK.value() + 1))),
-            BlockCodec::encodeLocate,
-            BlockCodec::decodeLocate),
+            BlockCodec.LOCATE),
         new Sample<>(
             "block/locate-reply",
             new BlockLocate.Reply(
@@ -207,32 +176,23 @@ final class Samples {
                         "/s/0.blk",
                         2 << 20,
                         Checksums.wrap(0x8A91_36AA, 0x62A8_AB43)))),
-            BlockCodec::encodeLocateReply,
-            BlockCodec::decodeLocateReply));
+            BlockCodec.LOCATE_REPLY));
   }
 
   private static List<Sample<?>> locks() {
     List<Sample<?>> all = new ArrayList<>();
     all.add(
         new Sample<>(
-            "lock/await",
-            new AwaitLock(new SessionId(5), 9, FILE_ID, LOCK),
-            LockCodec::encodeAwait,
-            LockCodec::decodeAwait));
+            "lock/await", new AwaitLock(new SessionId(5), 9, FILE_ID, LOCK), LockCodec.AWAIT));
     for (AwaitLock.Verdict verdict : AwaitLock.Verdict.values()) {
       all.add(
           new Sample<>(
               "lock/verdict-" + verdict.name().toLowerCase(Locale.ROOT),
               verdict,
-              LockCodec::encodeVerdict,
-              LockCodec::decodeVerdict));
+              LockCodec.VERDICT));
     }
     all.add(
-        new Sample<>(
-            "lock/withdraw",
-            new WithdrawLock(new SessionId(5), 9),
-            LockCodec::encodeWithdraw,
-            LockCodec::decodeWithdraw));
+        new Sample<>("lock/withdraw", new WithdrawLock(new SessionId(5), 9), LockCodec.WITHDRAW));
     return all;
   }
 
@@ -250,21 +210,13 @@ final class Samples {
         new ServerReport(new ServerId(1), 1L << 40, 3L << 30, 768, 12_345, 17, false);
     ServerReport withFields = report.withProgram(new Program(2, "0.3"), new StateSum(12_345, -2));
     return List.of(
+        new Sample<>("session/keep-alive", new KeepAlive(new SessionId(5)), KeepAliveCodec.REQUEST),
         new Sample<>(
-            "session/keep-alive",
-            new KeepAlive(new SessionId(5)),
-            KeepAliveCodec::encode,
-            KeepAliveCodec::decode),
-        new Sample<>(
-            "session/keep-alive-reply",
-            new KeepAlive.Reply(17, 4, 30_000),
-            KeepAliveCodec::encodeReply,
-            KeepAliveCodec::decodeReply),
+            "session/keep-alive-reply", new KeepAlive.Reply(17, 4, 30_000), KeepAliveCodec.REPLY),
         new Sample<>(
             "session/keep-alive-with-position",
             new KeepAlive(new SessionId(5), 14),
-            KeepAliveCodec::encode,
-            KeepAliveCodec::decode),
+            KeepAliveCodec.REQUEST),
         new Sample<>(
             "session/keep-alive-reply-with-orphans",
             new KeepAlive.Reply(
@@ -273,35 +225,26 @@ final class Samples {
                 30_000,
                 200,
                 new OrphanPage(14, 17, 9, List.of(new OrphanPage.Run(new InodeId(0x22), 3)))),
-            KeepAliveCodec::encodeReply,
-            KeepAliveCodec::decodeReply),
-        new Sample<>("cluster/map", MAP, ClusterCodec::encodeMap, ClusterCodec::decodeMap),
+            KeepAliveCodec.REPLY),
+        new Sample<>("cluster/map", MAP, WireCodec.of("cluster map", ClusterMapCodec.MAP)),
+        new Sample<>("cluster/report", report, ReportCodec.REPORT),
         new Sample<>(
-            "cluster/report", report, ClusterCodec::encodeReport, ClusterCodec::decodeReport),
-        new Sample<>(
-            "cluster/state",
+            "cluster/state-with-leader",
             new ClusterState(
                 MAP,
                 new ServerId(1),
                 new ServerId(0x1234),
                 List.of(new ClusterState.Member(report, 250))),
-            ClusterCodec::encodeState,
-            ClusterCodec::decodeState),
-        new Sample<>(
-            "cluster/report-with-fields",
-            withFields,
-            ClusterCodec::encodeReport,
-            ClusterCodec::decodeReport),
+            ClusterCodec.STATE),
+        new Sample<>("cluster/report-with-fields", withFields, ReportCodec.REPORT),
         new Sample<>(
             "cluster/report-opening",
             new ServerReport(new ServerId(1), 0, 0, 0, 12_345, 17, false).withOpening(true),
-            ClusterCodec::encodeReport,
-            ClusterCodec::decodeReport),
+            ReportCodec.REPORT),
         new Sample<>(
             "cluster/report-reply",
             new ReportReply(new LevelPlan(2, 1_700_000_000), new StateSum(12_345, -2)),
-            ClusterCodec::encodeReportReply,
-            ClusterCodec::decodeReportReply),
+            ReportCodec.REPLY),
         new Sample<>(
             "cluster/state-with-fields",
             new ClusterState(
@@ -314,13 +257,7 @@ final class Samples {
                     new LevelPlan(2, 1_700_000_000),
                     "/d/admin",
                     new RepairStatus(1, 2, 3, 5L << 30, 70_000_000))),
-            state -> ClusterCodec.encodeState(state, ClusterCodec.encodeQuestion()),
-            ClusterCodec::decodeState),
-        new Sample<>(
-            "cluster/state-without-leader",
-            new ClusterState(MAP, new ServerId(1), null, List.of()),
-            ClusterCodec::encodeState,
-            ClusterCodec::decodeState),
+            ClusterCodec.STATE),
         new Sample<>(
             "cluster/introduction",
             new Introduction(
@@ -331,34 +268,15 @@ final class Samples {
                 true,
                 99,
                 98),
-            IntroductionCodec::encode,
-            Samples::introduction),
-        new Sample<>(
-            "cluster/upgrade", UpgradeRequest.NOW, UpgradeCodec::encode, UpgradeCodec::decode),
-        new Sample<>(
-            "cluster/upgrade-reply",
-            new LevelPlan(2, 1_700_000_000),
-            UpgradeCodec::encodePlan,
-            UpgradeCodec::decodePlan),
-        new Sample<>(
-            "verify/now",
-            new VerifyQuestion.Now(),
-            VerifyCodec::encodeQuestion,
-            VerifyCodec::decodeQuestion),
-        new Sample<>(
-            "verify/mark",
-            new VerifyQuestion.Mark(),
-            VerifyCodec::encodeQuestion,
-            VerifyCodec::decodeQuestion),
-        new Sample<>(
-            "verify/at",
-            new VerifyQuestion.At(12_345),
-            VerifyCodec::encodeQuestion,
-            VerifyCodec::decodeQuestion),
+            new WireCodec<>(IntroductionCodec::encode, Samples::introduction)),
+        new Sample<>("cluster/upgrade", UpgradeRequest.NOW, UpgradeCodec.REQUEST),
+        new Sample<>("cluster/upgrade-reply", new LevelPlan(2, 1_700_000_000), UpgradeCodec.PLAN),
+        new Sample<>("verify/now", new VerifyQuestion.Now(), VerifyCodec.QUESTION),
+        new Sample<>("verify/mark", new VerifyQuestion.Mark(), VerifyCodec.QUESTION),
+        new Sample<>("verify/at", new VerifyQuestion.At(12_345), VerifyCodec.QUESTION),
         new Sample<>(
             "verify/report",
             new VerifyReport(12_345, 0xFEED_FACE_CAFE_BEEFL, 3, 768, List.of("inode 34: nlink 2")),
-            VerifyCodec::encode,
-            VerifyCodec::decode));
+            VerifyCodec.REPORT));
   }
 }

@@ -101,7 +101,7 @@ final class WireListing {
     Stream.<Function<ByteBuffer, ?>>of(
             AdminRpcs.STORE_ADMIN.request().decoder(),
             MonitoringRpcs.INSPECT.request().decoder(),
-            ObjectCodec::decodeRequest)
+            ObjectCodec.REQUEST::decode)
         .forEach(decoder -> probes.add(new Probe(new byte[Long.BYTES + 1], decoder)));
     return probes;
   }

@@ -88,7 +88,7 @@ final class Crowd {
     repeat(
         Kind.OLD_TOKEN,
         () ->
-            answer(stranger, server, MessageKind.ENROLL, EnrolCodec.encode(request))
+            answer(stranger, server, MessageKind.ENROLL, EnrolCodec.REQUEST.encode(request))
                 .contains("creates a new one"));
     NettyRpcClient mount = client(mounts);
     repeat(

@@ -58,11 +58,11 @@ public final class ConstantMaintenance implements AutoCloseable {
     while (!closed) {
       try {
         JobProgress progress =
-            MaintenanceCodec.decodeProgress(
+            MaintenanceCodec.PROGRESS.decode(
                 AdminCall.ask(
                     data.get(server).resolve("admin"),
                     MessageKind.MAINTAIN,
-                    MaintenanceCodec.encodeRequest(new JobRequest(operation, id, 0)),
+                    MaintenanceCodec.JOB_REQUEST.encode(new JobRequest(operation, id, 0)),
                     Duration.ofSeconds(3)));
         if (progress.state() != JobProgress.State.RUNNING) {
           progress.counts().forEach((field, count) -> totals.merge(field, count, Long::sum));

@@ -75,7 +75,7 @@ public final class Drainer implements AutoCloseable {
         List<ServerId> servers = cancelAll();
         ServerId next = servers.get(drains.get() % servers.size());
         JobRequest drain = new JobRequest(Operation.DRAIN, System.nanoTime(), next.value());
-        count(drains, ask(MessageKind.MAINTAIN, MaintenanceCodec.encodeRequest(drain)));
+        count(drains, ask(MessageKind.MAINTAIN, MaintenanceCodec.JOB_REQUEST.encode(drain)));
       }
       boolean _ = cancelDisks();
       List<DiskRequest> disks = disks(DiskRequest.Action.DRAIN);
@@ -92,7 +92,7 @@ public final class Drainer implements AutoCloseable {
   }
 
   private static void count(AtomicInteger begun, ByteBuffer progress) {
-    if (MaintenanceCodec.decodeProgress(progress).state() != JobProgress.State.FAILED) {
+    if (MaintenanceCodec.PROGRESS.decode(progress).state() != JobProgress.State.FAILED) {
       begun.incrementAndGet();
     }
   }
@@ -115,14 +115,14 @@ public final class Drainer implements AutoCloseable {
   /** Whether all servers have confirmed it. */
   private boolean cancelDisks() {
     return disks(DiskRequest.Action.CANCEL_DRAIN).stream()
-        .map(request -> MaintenanceCodec.decodeProgress(change(request)).state())
+        .map(request -> MaintenanceCodec.PROGRESS.decode(change(request)).state())
         .toList()
         .stream()
         .allMatch(JobProgress.State.DONE::equals);
   }
 
   private ByteBuffer change(DiskRequest request) {
-    return ask(MessageKind.DISK_ADMIN, MaintenanceCodec.encodeDiskRequest(request));
+    return ask(MessageKind.DISK_ADMIN, MaintenanceCodec.DISK_REQUEST.encode(request));
   }
 
   private List<ServerId> cancelAll() {
@@ -132,7 +132,7 @@ public final class Drainer implements AutoCloseable {
         server ->
             ask(
                 MessageKind.SERVER_ADMIN,
-                ServerRequestCodec.encode(new ServerRequest.CancelDrain(server))));
+                ServerRequestCodec.REQUEST.encode(new ServerRequest.CancelDrain(server))));
     return servers;
   }
 

@@ -96,14 +96,14 @@ final class Prober {
   }
 
   private Optional<String> read(RpcClient rpc, HostPort server) {
-    ByteBuffer query = QueryCodec.encode(new Query.GetXattr(file, ATTRIBUTE));
+    ByteBuffer query = QueryCodec.MESSAGE.encode(new Query.GetXattr(file, ATTRIBUTE));
     ByteBuffer response;
     try {
       response = rpc.ask(server, MessageKind.QUERY, query, RESPONSE_MAX);
     } catch (FsException _) { // any server may redirect, or be down
       return Optional.empty();
     }
-    return AnswerCodec.decode(response) instanceof Answer.Bytes(ByteString value)
+    return AnswerCodec.MESSAGE.decode(response) instanceof Answer.Bytes(ByteString value)
         ? Optional.of(StandardCharsets.US_ASCII.decode(value.asBuffer()).toString())
         : Optional.empty();
   }

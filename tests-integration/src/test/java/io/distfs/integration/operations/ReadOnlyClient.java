@@ -151,7 +151,7 @@ public final class ReadOnlyClient {
         () ->
             ask(
                 MessageKind.AWAIT_LOCK,
-                LockCodec.encodeAwait(new AwaitLock(session, 1, file, EXCLUSIVE))));
+                LockCodec.AWAIT.encode(new AwaitLock(session, 1, file, EXCLUSIVE))));
   }
 
   private void sessionIsRefused(SessionId other) {
@@ -162,22 +162,22 @@ public final class ReadOnlyClient {
             MessageKind.LEASED_MUTATE,
             close.duplicate(),
             MessageKind.KEEP_ALIVE,
-            KeepAliveCodec.encode(new KeepAlive(other)),
+            KeepAliveCodec.REQUEST.encode(new KeepAlive(other)),
             MessageKind.LEASED_KEEP_ALIVE,
-            LeaseCodec.encodeKeepAlive(new LeasedKeepAlive(other, Generation.NONE, 0)),
+            LeaseCodec.KEEP_ALIVE.encode(new LeasedKeepAlive(other, Generation.NONE, 0)),
             MessageKind.LEASED_QUERY,
-            LeaseCodec.encodeQuery(
+            LeaseCodec.QUERY.encode(
                 new LeasedQuery(other, Generation.NONE, new Query.StatFilesystem())),
             MessageKind.AWAIT_RECALL,
-            RecallCodec.encodeAwait(new AwaitRecall(other)),
+            RecallCodec.AWAIT.encode(new AwaitRecall(other)),
             MessageKind.LEASES_EVICTED,
-            RecallCodec.encodeEvicted(new LeasesEvicted(other, List.of())),
+            RecallCodec.EVICTED.encode(new LeasesEvicted(other, List.of())),
             MessageKind.RECALLED,
-            RecallCodec.encodeDone(new Recalled(other, List.of())),
+            RecallCodec.RECALLED.encode(new Recalled(other, List.of())),
             MessageKind.AWAIT_LOCK,
-            LockCodec.encodeAwait(new AwaitLock(other, 1, InodeId.ROOT, SHARED)),
+            LockCodec.AWAIT.encode(new AwaitLock(other, 1, InodeId.ROOT, SHARED)),
             MessageKind.WITHDRAW_LOCK,
-            LockCodec.encodeWithdraw(new WithdrawLock(other, 1)))
+            LockCodec.WITHDRAW.encode(new WithdrawLock(other, 1)))
         .forEach(
             (kind, request) ->
                 assertThatThrownBy(() -> ask(kind, request), "%s", kind)

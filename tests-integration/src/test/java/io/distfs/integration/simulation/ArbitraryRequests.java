@@ -228,8 +228,8 @@ final class ArbitraryRequests {
   private static @Nullable WireCodec<Object> codecOf(MessageKind kind) {
     return (WireCodec<Object>)
         switch (kind) {
-          case BLOCK_PIECE -> new WireCodec<>(BlockCodec::encodePiece, BlockCodec::decodePiece);
-          case BLOCK_BATCH -> new WireCodec<>(BlockCodec::encodeBatch, BlockCodec::decodeBatch);
+          case BLOCK_PIECE -> BlockCodec.PIECE;
+          case BLOCK_BATCH -> BlockCodec.BATCH;
           default -> Optional.ofNullable(RPCS.get(kind)).map(Rpc::request).orElse(null);
         };
   }

@@ -40,10 +40,11 @@ import io.distfs.shared.transport.RpcClient;
 import io.distfs.shared.wire.AdminCodec;
 import io.distfs.shared.wire.BlockCodec;
 import io.distfs.shared.wire.ClusterCodec;
+import io.distfs.shared.wire.Empty;
 import io.distfs.shared.wire.HealthCodec;
 import io.distfs.shared.wire.MaintenanceCodec;
 import io.distfs.shared.wire.ServerRequestCodec;
-import io.distfs.shared.wire.StoreCodec;
+import io.distfs.shared.wire.StoreRequestCodec;
 import io.distfs.shared.wire.VerifyCodec;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -87,15 +88,17 @@ final class Commands {
   }
 
   ClusterState state() {
-    return ClusterCodec.decodeState(ask(MessageKind.CLUSTER, ClusterCodec.encodeQuestion()));
+    return ClusterCodec.STATE.decode(
+        ask(MessageKind.CLUSTER, ClusterCodec.REQUEST.encode(Empty.MESSAGE)));
   }
 
   List<HealthCheck> health() {
-    return HealthCodec.decodeReport(ask(MessageKind.HEALTH, ByteBuffer.allocate(0))).checks();
+    return HealthCodec.REPORT.decode(ask(MessageKind.HEALTH, ByteBuffer.allocate(0))).checks();
   }
 
   List<Activity> activities() {
-    return MaintenanceCodec.decodeStatus(ask(MessageKind.ACTIVITIES, ByteBuffer.allocate(0)))
+    return MaintenanceCodec.STATUS
+        .decode(ask(MessageKind.ACTIVITIES, ByteBuffer.allocate(0)))
         .activities();
   }
 
@@ -106,7 +109,7 @@ final class Commands {
           rpc.ask(
               server.address,
               MessageKind.BLOCK_SALVAGE,
-              BlockCodec.encodeRead(new BlockRead(block, 0, 1)),
+              BlockCodec.READ.encode(new BlockRead(block, 0, 1)),
               LIMIT);
       return false;
     } catch (FsException e) {
@@ -116,12 +119,12 @@ final class Commands {
 
   /** Has all servers sum up their states at one entry. */
   void mark() {
-    ByteBuffer _ = ask(MessageKind.VERIFY, VerifyCodec.encodeQuestion(new VerifyQuestion.Mark()));
+    ByteBuffer _ = ask(MessageKind.VERIFY, VerifyCodec.QUESTION.encode(new VerifyQuestion.Mark()));
   }
 
   JobProgress poll(StoreRequest.Numbered request) {
-    return MaintenanceCodec.decodeProgress(
-        askSocket(leader(), MessageKind.STORE_ADMIN, StoreCodec.encodeRequest(request)));
+    return MaintenanceCodec.PROGRESS.decode(
+        askSocket(leader(), MessageKind.STORE_ADMIN, StoreRequestCodec.REQUEST.encode(request)));
   }
 
   /** Repeats a command until it succeeds. */
@@ -141,24 +144,24 @@ final class Commands {
   }
 
   JobProgress poll(JobRequest job) {
-    return MaintenanceCodec.decodeProgress(
-        askSocket(leader(), MessageKind.MAINTAIN, MaintenanceCodec.encodeRequest(job)));
+    return MaintenanceCodec.PROGRESS.decode(
+        askSocket(leader(), MessageKind.MAINTAIN, MaintenanceCodec.JOB_REQUEST.encode(job)));
   }
 
   JobProgress change(SimulatedServer server, DiskRequest request) {
-    return MaintenanceCodec.decodeProgress(
+    return MaintenanceCodec.PROGRESS.decode(
         askSocket(
-            server.address, MessageKind.DISK_ADMIN, MaintenanceCodec.encodeDiskRequest(request)));
+            server.address, MessageKind.DISK_ADMIN, MaintenanceCodec.DISK_REQUEST.encode(request)));
   }
 
   void change(ServerRequest request) {
     ByteBuffer _ =
-        askSocket(leader(), MessageKind.SERVER_ADMIN, ServerRequestCodec.encode(request));
+        askSocket(leader(), MessageKind.SERVER_ADMIN, ServerRequestCodec.REQUEST.encode(request));
   }
 
   /** Begins or continues an eviction. */
   void evict(SessionId session) {
-    ByteBuffer _ = askSocket(leader(), MessageKind.EVICT, InspectCodec.encodeEviction(session));
+    ByteBuffer _ = askSocket(leader(), MessageKind.EVICT, InspectCodec.EVICTION.encode(session));
   }
 
   /** Runs a job until it has ended, through any changes of the leader. */
@@ -207,12 +210,13 @@ final class Commands {
             server.address,
             server.newProcess(),
             new Reception(Identity.tool(), _ -> introduction, handlers));
-    ByteBuffer request = AdminCodec.encode(new AdminRequest.AddServer(key, server.host.name, wish));
+    ByteBuffer request =
+        AdminCodec.REQUEST.encode(new AdminRequest.AddServer(key, server.host.name, wish));
     EnrolReply reply =
         Cluster.await(
             () ->
                 ((AdminAnswer.Enrolled)
-                        AdminCodec.decodeAnswer(askSocket(leader(), MessageKind.ADMIN, request)))
+                        AdminCodec.ANSWER.decode(askSocket(leader(), MessageKind.ADMIN, request)))
                     .reply(),
             "the join");
     server.kill();

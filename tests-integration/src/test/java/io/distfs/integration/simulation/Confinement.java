@@ -200,8 +200,8 @@ final class Confinement {
                     "gets content of inode " + file + " by " + request.kind()));
     Object answer =
         switch (request.kind()) {
-          case QUERY -> AnswerCodec.decode(reply.header().duplicate());
-          case LEASED_QUERY -> LeaseCodec.decodeAnswer(reply.header().duplicate());
+          case QUERY -> AnswerCodec.MESSAGE.decode(reply.header().duplicate());
+          case LEASED_QUERY -> LeaseCodec.ANSWER.decode(reply.header().duplicate());
           default -> List.of();
         };
     for (Attributes told : Messages.find(answer, Attributes.class)) {

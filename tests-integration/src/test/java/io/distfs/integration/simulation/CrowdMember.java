@@ -79,13 +79,14 @@ final class CrowdMember {
 
   private static ByteBuffer withoutPosition(MessageKind kind, ByteBuffer header) {
     if (kind == MessageKind.LEASED_KEEP_ALIVE) {
-      LeasedKeepAlive sent = LeaseCodec.decodeKeepAlive(header);
-      return LeaseCodec.encodeKeepAlive(
+      LeasedKeepAlive sent = LeaseCodec.KEEP_ALIVE.decode(header);
+      return LeaseCodec.KEEP_ALIVE.encode(
           new LeasedKeepAlive(
               sent.session(), sent.generation(), sent.clean(), sent.takesContentLeases()));
     }
     return kind == MessageKind.KEEP_ALIVE
-        ? KeepAliveCodec.encode(new KeepAlive(KeepAliveCodec.decode(header).session()))
+        ? KeepAliveCodec.REQUEST.encode(
+            new KeepAlive(KeepAliveCodec.REQUEST.decode(header).session()))
         : header;
   }
 

@@ -80,7 +80,7 @@ class HealthCodesTest {
             Lane.CONTROL,
             MessageKind.HEALTH,
             RpcClient.Outgoing.of(ByteBuffer.allocate(0)));
-    return HealthCodec.decodeReport(reply.header()).checks().stream()
+    return HealthCodec.REPORT.decode(reply.header()).checks().stream()
         .map(check -> HealthCode.valueOf(check.code()))
         .toList();
   }
@@ -275,8 +275,8 @@ class HealthCodesTest {
           return codes().contains(HealthCode.MAINTENANCE_FAILED);
         });
     assertThat(
-            MaintenanceCodec.decodeStatus(
-                    client.callLeader(MessageKind.ACTIVITIES, ByteBuffer.allocate(0)))
+            MaintenanceCodec.STATUS
+                .decode(client.callLeader(MessageKind.ACTIVITIES, ByteBuffer.allocate(0)))
                 .activities())
         .filteredOn(activity -> activity.problem() && activity.name().equals("compact"))
         .singleElement()
@@ -295,7 +295,7 @@ class HealthCodesTest {
         SimulatedNetwork.adminSocket(cluster.address(FIRST)),
         Lane.CONTROL,
         MessageKind.UPGRADE,
-        RpcClient.Outgoing.of(UpgradeCodec.encode(UpgradeRequest.NOW)));
+        RpcClient.Outgoing.of(UpgradeCodec.REQUEST.encode(UpgradeRequest.NOW)));
     awaitHealthy();
   }
 }

@@ -271,7 +271,7 @@ final class Intruder {
                       rpc.ask(
                           read.to(),
                           BlockRpcs.BLOCK_READ,
-                          BlockCodec.decodeRead(read.header()),
+                          BlockCodec.READ.decode(read.header()),
                           LIMIT))
               == null,
           host,
@@ -299,8 +299,8 @@ final class Intruder {
             .toList()) {
       BlockPiece piece =
           upload.kind() == MessageKind.BLOCK_PIECE
-              ? BlockCodec.decodePiece(upload.header())
-              : BlockCodec.decodeBatch(upload.header()).blocks().getFirst();
+              ? BlockCodec.PIECE.decode(upload.header())
+              : BlockCodec.BATCH.decode(upload.header()).blocks().getFirst();
       if (tried(
               () ->
                   rpc.ask(

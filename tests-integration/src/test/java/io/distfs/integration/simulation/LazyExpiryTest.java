@@ -87,8 +87,8 @@ class LazyExpiryTest {
     Polling.until(
         PATIENCE,
         () ->
-            LockCodec.decodeVerdict(
-                    waiter.plain().callLeader(MessageKind.AWAIT_LOCK, LockCodec.encodeAwait(wish)))
+            LockCodec.VERDICT.decode(
+                    waiter.plain().callLeader(MessageKind.AWAIT_LOCK, LockCodec.AWAIT.encode(wish)))
                 == AwaitLock.Verdict.FREE);
   }
 
@@ -116,7 +116,7 @@ class LazyExpiryTest {
 
     LeasingClient other = cluster.newMount();
     assertThat(
-            LeaseCodec.decodeUnflushed(
+            LeaseCodec.UNFLUSHED.decode(
                 other.plain().callLeader(MessageKind.FLUSH_MOUNTS, ByteBuffer.allocate(0))))
         .extracting(AwaitedMount::session)
         .containsExactly(

@@ -183,7 +183,7 @@ class RequestAccessTest {
   }
 
   private static ByteBuffer forDiskOf(ServerId server) {
-    return MaintenanceCodec.encodeDiskRequest(
+    return MaintenanceCodec.DISK_REQUEST.encode(
         new DiskRequest(DiskRequest.Action.POLL_DRAIN, server, "/no-such-disk"));
   }
 

@@ -123,7 +123,7 @@ class ScopedKeysTest {
     rig.cluster.network.taps.add(
         (sent, reply) -> {
           if (sent.kind() == MessageKind.AWAIT_RECALL) {
-            recalls.addAll(RecallCodec.decodeRecalls(reply.header().duplicate()).recalls());
+            recalls.addAll(RecallCodec.RECALLS.decode(reply.header().duplicate()).recalls());
           }
         });
     List<String> before = rowsOfFiles(rig.cluster);

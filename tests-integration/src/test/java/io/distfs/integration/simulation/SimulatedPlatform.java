@@ -27,6 +27,7 @@ import io.distfs.shared.transport.RpcClient;
 import io.distfs.shared.transport.ServerTrust;
 import io.distfs.shared.transport.TransportServer;
 import io.distfs.shared.wire.ClusterCodec;
+import io.distfs.shared.wire.Empty;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -163,7 +164,7 @@ final class SimulatedPlatform implements Platform {
               .ask(
                   source.server(),
                   MessageKind.CLUSTER,
-                  ClusterCodec.encodeQuestion(),
+                  ClusterCodec.REQUEST.encode(Empty.MESSAGE),
                   Duration.ofSeconds(10));
       index = source.reader();
       return index;

@@ -273,7 +273,7 @@ final class StoreRig {
             Lane.CONTROL,
             MessageKind.BACKUP_OBJECT,
             new RpcClient.Outgoing(
-                ObjectCodec.encodeRequest(new ObjectRequest.Addressed(STORE.id(), 0, request)),
+                ObjectCodec.REQUEST.encode(new ObjectRequest.Addressed(STORE.id(), 0, request)),
                 Payload.of(ByteBuffer.allocate(1))),
             Duration.ofMinutes(1));
   }

@@ -328,7 +328,7 @@ final class Tenants {
   private void watchCanary(Tap.Sent request, Reply reply) {
     if (request.kind() == MessageKind.AWAIT_RECALL
         && request.from().equals(tenants.getFirst().client.host)
-        && Messages.find(RecallCodec.decodeRecalls(reply.header().duplicate()), InodeId.class)
+        && Messages.find(RecallCodec.RECALLS.decode(reply.header().duplicate()), InodeId.class)
             .contains(canary)) {
       cluster.simulator.fail(
           new Violation(Violation.Invariant.ERRORS, "a request from another tree recalls a lease"));

@@ -150,7 +150,7 @@ final class Site implements AutoCloseable {
   }
 
   static String metrics(ServerProcess server) {
-    return ControlCodec.decodeText(
+    return ControlCodec.TEXT.decode(
         AdminCall.ask(
             server.data().resolve("admin"),
             MessageKind.METRICS,
