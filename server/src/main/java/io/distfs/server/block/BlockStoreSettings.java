@@ -19,9 +19,6 @@ public record BlockStoreSettings(
   /** 4 KiB: small overwrites are blocks too, and waste nothing. */
   public static final int UNIT_BYTES_DEFAULT = 4096;
 
-  /** 1 GiB. */
-  public static final long RESERVE_BYTES_DEFAULT = 1L << 30;
-
   public BlockStoreSettings {
     if (capacityBytes < blockFileBytes || reserveBytes < 0) {
       throw new IllegalArgumentException(

@@ -47,10 +47,7 @@ record Node(
     return isAvailable() && state.acceptsBlocks();
   }
 
-  /**
-   * Whether it has yet to look for replicas that it lost while it was down. Older servers do not
-   * say.
-   */
+  /** Whether it has yet to look for replicas that it lost while it was down. */
   boolean isTakingInventory() {
     StoreReport store = store();
     return store != null && !store.inventoried();

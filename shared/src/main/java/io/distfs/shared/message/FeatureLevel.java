@@ -15,7 +15,7 @@ public abstract class FeatureLevel {
   public static final int MAP_FIELDS = 1;
 
   /** Rows of the block table can name other servers than those the writer named. */
-  public static final int PLACE_BLOCKS = ClusterState.Local.REPAIRS;
+  public static final int PLACE_BLOCKS = 2;
 
   /** Servers come into the cluster, and go. */
   public static final int MEMBERS = 3;
