@@ -16,7 +16,7 @@ import io.distfs.shared.json.JsonText;
 import io.distfs.shared.libc.Accounts;
 import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.transport.AdminCall;
-import io.distfs.shared.transport.MonitoringRpcs;
+import io.distfs.shared.transport.InspectRpcs;
 import io.distfs.shared.transport.Rpc;
 import io.distfs.shared.wire.Empty;
 import java.io.IOException;
@@ -154,8 +154,8 @@ public final class Doctor {
           directory + "/servers.json", () -> JsonText.of(new ClusterView(state).serversJson()));
     }
     if (ServersHere.isHere(server)) {
-      bundle.add(directory + "/metrics.txt", () -> ask(state, MonitoringRpcs.METRICS));
-      bundle.add(directory + "/threads.txt", () -> ask(state, MonitoringRpcs.THREADS));
+      bundle.add(directory + "/metrics.txt", () -> ask(state, InspectRpcs.METRICS));
+      bundle.add(directory + "/threads.txt", () -> ask(state, InspectRpcs.THREADS));
     }
   }
 

@@ -7,7 +7,7 @@ import io.distfs.shared.inspect.MountCalls;
 import io.distfs.shared.libc.Accounts;
 import io.distfs.shared.mount.LocalMount;
 import io.distfs.shared.transport.AdminCall;
-import io.distfs.shared.transport.MonitoringRpcs;
+import io.distfs.shared.transport.InspectRpcs;
 import io.distfs.shared.transport.Rpc;
 import io.distfs.shared.wire.Empty;
 import java.io.IOException;
@@ -26,21 +26,21 @@ public record MountControl(LocalMount mount) {
   }
 
   public MountCalls calls() {
-    return ask(MonitoringRpcs.MOUNT_CALLS);
+    return ask(InspectRpcs.MOUNT_CALLS);
   }
 
   /** In the Prometheus text format. */
   public String metrics() {
-    return ask(MonitoringRpcs.METRICS);
+    return ask(InspectRpcs.METRICS);
   }
 
   public String threadDump() {
-    return ask(MonitoringRpcs.THREADS);
+    return ask(InspectRpcs.THREADS);
   }
 
   /** Watches the mount for that long. */
   public LoadSample sample(Duration interval) {
-    return ask(MonitoringRpcs.MOUNT_LOAD, interval, LIMIT.plus(interval));
+    return ask(InspectRpcs.MOUNT_LOAD, interval, LIMIT.plus(interval));
   }
 
   private <R> R ask(Rpc<Empty, R> rpc) {

@@ -5,7 +5,7 @@ import io.distfs.shared.id.SessionId;
 import io.distfs.shared.inspect.Inspector;
 import io.distfs.shared.inspect.Traffic;
 import io.distfs.shared.transport.AdminRpcs;
-import io.distfs.shared.transport.MonitoringRpcs;
+import io.distfs.shared.transport.InspectRpcs;
 import io.distfs.shared.wire.Empty;
 
 /**
@@ -23,12 +23,12 @@ public final class InspectClient {
   /** For the present leader; EHOSTDOWN if there is none. */
   public Inspector inspector() {
     HostPort leader = AdminClient.leader(client.clusterState()).address();
-    return new Inspector(request -> client.ask(leader, MonitoringRpcs.INSPECT, request));
+    return new Inspector(request -> client.ask(leader, InspectRpcs.INSPECT, request));
   }
 
   /** The requests that a server has served, and the bytes that it has sent and received. */
   public Traffic load(HostPort server) {
-    return client.ask(server, MonitoringRpcs.SERVER_LOAD, Empty.MESSAGE);
+    return client.ask(server, InspectRpcs.SERVER_LOAD, Empty.MESSAGE);
   }
 
   /** Starts or continues an eviction, over an admin socket; true once the session has ended. */

@@ -11,7 +11,7 @@ import io.distfs.shared.inspect.MountReport;
 import io.distfs.shared.inspect.Traffic;
 import io.distfs.shared.key.Scope;
 import io.distfs.shared.metrics.Metrics;
-import io.distfs.shared.transport.MonitoringRpcs;
+import io.distfs.shared.transport.InspectRpcs;
 import io.distfs.shared.transport.PeerRpc;
 import io.distfs.shared.transport.RpcMetrics;
 import java.util.List;
@@ -89,6 +89,6 @@ record DistfsProbe(PeerRpc rpc, MetadataClient metadata, FileServices files, Lon
             openFiles.getAsLong(),
             files.sync().dirtyBytes(),
             files.ledger().unsavedCount());
-    return rpc.question(leader, MonitoringRpcs.MOUNT_REPORT, report, MountReport.PERIOD);
+    return rpc.question(leader, InspectRpcs.MOUNT_REPORT, report, MountReport.PERIOD);
   }
 }

@@ -5,8 +5,8 @@ import io.distfs.shared.metrics.Metrics;
 import io.distfs.shared.route.Routes;
 import io.distfs.shared.transport.AdminSocket;
 import io.distfs.shared.transport.Identity;
+import io.distfs.shared.transport.InspectRpcs;
 import io.distfs.shared.transport.MessageKind;
-import io.distfs.shared.transport.MonitoringRpcs;
 import io.distfs.shared.transport.RequestHandler;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -54,9 +54,9 @@ final class ControlSocket implements AutoCloseable {
   private static Map<MessageKind, RequestHandler> handlers(CallMonitor calls, Metrics metrics) {
     Routes routes = new Routes();
     ProcessDump.register(routes, metrics);
-    routes.serve(MonitoringRpcs.MOUNT_CALLS, _ -> calls.calls());
+    routes.serve(InspectRpcs.MOUNT_CALLS, _ -> calls.calls());
     routes.handle(
-        MonitoringRpcs.MOUNT_LOAD,
+        InspectRpcs.MOUNT_LOAD,
         (interval, call) -> call.replyLater(calls.watchUntil(after(interval))));
     return routes.socketHandlers();
   }

@@ -44,6 +44,7 @@ import io.distfs.shared.maintenance.Activity;
 import io.distfs.shared.route.Routes;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.AdminRpcs;
+import io.distfs.shared.transport.InspectRpcs;
 import io.distfs.shared.transport.MetadataRpcs;
 import io.distfs.shared.transport.MonitoringRpcs;
 import java.time.Duration;
@@ -279,8 +280,8 @@ public final class MetadataServices {
   void register(Routes routes) {
     registerFilesystem(routes);
     routes.handle(MonitoringRpcs.VERIFY, verify::verify);
-    routes.handle(MonitoringRpcs.INSPECT, inspect::inspect);
-    routes.handle(MonitoringRpcs.MOUNT_REPORT, inspect::report);
+    routes.handle(InspectRpcs.INSPECT, inspect::inspect);
+    routes.handle(InspectRpcs.MOUNT_REPORT, inspect::report);
     routes.handle(AdminRpcs.EVICT, inspect::evict);
   }
 }

@@ -26,7 +26,7 @@ import io.distfs.shared.message.ServerReport;
 import io.distfs.shared.route.Routes;
 import io.distfs.shared.transport.AdminRpcs;
 import io.distfs.shared.transport.ClusterRpcs;
-import io.distfs.shared.transport.MonitoringRpcs;
+import io.distfs.shared.transport.InspectRpcs;
 import io.distfs.shared.transport.RpcMetrics;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -232,7 +232,7 @@ final class ServerServices {
           metadata.localClients().heard(report.server(), call.request());
           cluster.report(report, call);
         });
-    routes.serve(MonitoringRpcs.SERVER_LOAD, _ -> parts.rpcMetrics().load());
+    routes.serve(InspectRpcs.SERVER_LOAD, _ -> parts.rpcMetrics().load());
     return routes;
   }
 

@@ -15,6 +15,7 @@ import io.distfs.shared.message.ClusterState;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.setting.Quota;
 import io.distfs.shared.setting.SettingsOwner;
+import io.distfs.shared.transport.InspectRpcs;
 import io.distfs.shared.transport.MetadataRpcs;
 import io.distfs.shared.transport.MonitoringRpcs;
 import io.distfs.shared.transport.Rpc;
@@ -67,7 +68,7 @@ record LeaderReader(Supplier<ClusterState> own, RpcClient rpc) {
   }
 
   Inspector inspector() {
-    return new Inspector(request -> ask(MonitoringRpcs.INSPECT, request));
+    return new Inspector(request -> ask(InspectRpcs.INSPECT, request));
   }
 
   List<History.Sample> history() {

@@ -2,7 +2,7 @@ package io.distfs.shared.dump;
 
 import io.distfs.shared.metrics.Metrics;
 import io.distfs.shared.route.Routes;
-import io.distfs.shared.transport.MonitoringRpcs;
+import io.distfs.shared.transport.InspectRpcs;
 
 /** Handlers that respond from this process's memory alone. Stateless. */
 public final class ProcessDump {
@@ -11,8 +11,8 @@ public final class ProcessDump {
 
   /** Serves METRICS and THREADS, on the socket's own thread. */
   public static void register(Routes routes, Metrics metrics) {
-    routes.serve(MonitoringRpcs.METRICS, _ -> metrics.scrape());
-    routes.serve(MonitoringRpcs.THREADS, _ -> threadDump());
+    routes.serve(InspectRpcs.METRICS, _ -> metrics.scrape());
+    routes.serve(InspectRpcs.THREADS, _ -> threadDump());
   }
 
   private static String threadDump() {

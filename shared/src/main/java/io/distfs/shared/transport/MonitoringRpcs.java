@@ -4,14 +4,6 @@ import io.distfs.shared.health.ClusterEvent;
 import io.distfs.shared.health.ClusterSummary;
 import io.distfs.shared.health.HealthReport;
 import io.distfs.shared.health.Vitals;
-import io.distfs.shared.inspect.ControlCodec;
-import io.distfs.shared.inspect.Holder;
-import io.distfs.shared.inspect.InspectCodec;
-import io.distfs.shared.inspect.InspectRequest;
-import io.distfs.shared.inspect.LoadSample;
-import io.distfs.shared.inspect.MountCalls;
-import io.distfs.shared.inspect.MountReport;
-import io.distfs.shared.inspect.Traffic;
 import io.distfs.shared.maintenance.MaintenanceStatus;
 import io.distfs.shared.message.VerifyQuestion;
 import io.distfs.shared.message.VerifyReport;
@@ -23,12 +15,10 @@ import io.distfs.shared.wire.SummaryCodec;
 import io.distfs.shared.wire.VerifyCodec;
 import io.distfs.shared.wire.WireCodec;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 
-/** The requests that observe servers and mounts. */
+/** The requests that observe the health of servers. */
 public final class MonitoringRpcs {
 
   public static final Rpc<Empty, ClusterSummary> HEALTH =
@@ -64,31 +54,6 @@ public final class MonitoringRpcs {
   /** The form of {@link #VERIFY} for {@link VerifyQuestion.Mark}, which responds with the index. */
   public static final Rpc<VerifyQuestion, Long> VERIFY_MARK =
       new Rpc<>(MessageKind.VERIFY, VerifyCodec.QUESTION, VerifyCodec.MARKED);
-
-  /** Each request has another type of response, which {@code Inspector} decodes. */
-  public static final Rpc<InspectRequest, ByteBuffer> INSPECT =
-      new Rpc<>(
-          MessageKind.INSPECT,
-          InspectCodec.REQUEST,
-          new WireCodec<>(Function.identity(), Function.identity()));
-
-  public static final Rpc<MountReport, Optional<Holder>> MOUNT_REPORT =
-      new Rpc<>(MessageKind.MOUNT_REPORT, InspectCodec.REPORT, InspectCodec.HOLDER);
-
-  public static final Rpc<Empty, Traffic> SERVER_LOAD =
-      new Rpc<>(MessageKind.SERVER_LOAD, WireCodec.EMPTY, InspectCodec.LOAD);
-
-  public static final Rpc<Empty, MountCalls> MOUNT_CALLS =
-      new Rpc<>(MessageKind.MOUNT_CALLS, WireCodec.EMPTY, ControlCodec.CALLS);
-
-  public static final Rpc<Duration, LoadSample> MOUNT_LOAD =
-      new Rpc<>(MessageKind.MOUNT_LOAD, ControlCodec.INTERVAL, ControlCodec.SAMPLE);
-
-  public static final Rpc<Empty, String> METRICS =
-      new Rpc<>(MessageKind.METRICS, WireCodec.EMPTY, ControlCodec.TEXT);
-
-  public static final Rpc<Empty, String> THREADS =
-      new Rpc<>(MessageKind.THREADS, WireCodec.EMPTY, ControlCodec.TEXT);
 
   private MonitoringRpcs() {}
 }

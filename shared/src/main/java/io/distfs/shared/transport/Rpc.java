@@ -9,13 +9,13 @@ import java.util.function.Function;
  * A request without a payload: its kind, and the codecs that callers and handler share. Immutable.
  *
  * <p>The constants are in {@link MetadataRpcs}, {@link BlockRpcs}, {@link ClusterRpcs}, {@link
- * AdminRpcs} and {@link MonitoringRpcs}, so that a short-lived command links only the codecs of its
- * group. One whose types are private to a package is declared there.
+ * AdminRpcs}, {@link MonitoringRpcs} and {@link InspectRpcs}, so that a short-lived command links
+ * only the codecs of its group. One whose types are private to a package is declared there.
  *
  * @param <Q> the request
  * @param <R> the response
- * @param responseEncoder also gets the request's bytes, which for some kinds say how much of the
- *     response the sender's version can decode
+ * @param responseEncoder also gets the request's bytes, which for {@code HEALTH} say how much of
+ *     the response the sender wants
  */
 public record Rpc<Q, R>(
     MessageKind kind,

@@ -62,7 +62,7 @@ public final class ClusterCodec {
         fields.optional(4, "repair", ClusterCodec::repair, Local::repair),
         fields.orElse(5, "servers with keys", EnrolCodec.SERVERS, Local::keyed, List.of()),
         fields.orElse(6, "servers that wait", waiting, Local::waiting, List.of()),
-        fields.orElse(7, "awaited mounts", LeaseCodec.AWAITED, Local::awaited, List.of()),
+        fields.orElse(7, "awaited mounts", AwaitedMountCodec.MOUNTS, Local::awaited, List.of()),
         fields.orElse(8, "server states", states, Local::servers, List.of()),
         fields.orElse(9, "observations", HealthCodec.OBSERVATIONS, Local::observations, List.of()));
   }

@@ -22,7 +22,10 @@ import java.util.function.Function;
  */
 @FunctionalInterface
 public interface Codec<T> {
-  /** Passes each field through {@code io}, and has no other effect. */
+  /**
+   * Passes each field through {@code io}, and has no other effect. A field that it fills with a
+   * constant is not written, whatever the value holds there.
+   */
   T describe(FieldIo<T> io);
 
   /** Throws an FsException with E2BIG if a field exceeds its bound. */

@@ -56,7 +56,7 @@ public final class HealthCodec {
         io.field(line("remedy"), HealthCheck::remedy));
   }
 
-  /** The message ends after its last part that is not empty, or where the metadata disk lacks. */
+  /** Empty parts at the end are omitted. Times and tasks are sent only behind a metadata disk. */
   private static Vitals vitals(FieldIo<Vitals> io) {
     return new Vitals(
         io.i64(Vitals::clockMillis),

@@ -1,12 +1,9 @@
 package io.distfs.shared.wire;
 
-import static io.distfs.shared.wire.Codecs.bytes32;
 import static io.distfs.shared.wire.Codecs.list16;
-import static io.distfs.shared.wire.Codecs.list8;
 import static io.distfs.shared.wire.IdCodec.SESSION;
 import static io.distfs.shared.wire.TimestampCodec.TIME;
 
-import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.AwaitedMount;
@@ -35,12 +32,9 @@ public final class LeaseCodec {
   public static final WireCodec<LeasedOutcome> OUTCOME =
       WireCodec.of("outcome with leases", LeaseCodec::outcome);
 
-  static final Codec<List<AwaitedMount>> AWAITED =
-      list8("awaited mounts", AwaitedMount.COUNT_MAX, LeaseCodec::awaited);
-
   /** The response to {@code FLUSH_MOUNTS}: the mounts that have not flushed. */
   public static final WireCodec<List<AwaitedMount>> UNFLUSHED =
-      WireCodec.of("unflushed mounts", AWAITED);
+      WireCodec.of("unflushed mounts", AwaitedMountCodec.MOUNTS);
 
   private static final int READ = 2;
   private static final int WRITE = 3;
@@ -106,13 +100,6 @@ public final class LeaseCodec {
       }
     }
     return Set.copyOf(hints);
-  }
-
-  private static AwaitedMount awaited(FieldIo<AwaitedMount> io) {
-    SessionId session = io.field(SESSION, AwaitedMount::session);
-    long lateMillis = io.u63("milliseconds", AwaitedMount::lateMillis);
-    ByteString name = io.field(bytes32("name", WireLimits.TEXT_BYTES_MAX), AwaitedMount::name);
-    return new AwaitedMount(session, name, lateMillis);
   }
 
   private static LeasedQuery query(FieldIo<LeasedQuery> io) {

@@ -30,7 +30,7 @@ final class SnapshotCodec {
   }
 
   private static List<AwaitedMount> unflushed(FieldIo<TakeSnapshot> io) {
-    List<AwaitedMount> mounts = io.field(LeaseCodec.AWAITED, TakeSnapshot::unflushed);
+    List<AwaitedMount> mounts = io.field(AwaitedMountCodec.MOUNTS, TakeSnapshot::unflushed);
     if (mounts.isEmpty()) { // it would pass the check of the feature level
       io.rejectIfReading("unflushed mounts: want 1 or more, have 0");
     }
@@ -77,6 +77,6 @@ final class SnapshotCodec {
   private static IncompleteSnapshots.Entry incomplete(FieldIo<IncompleteSnapshots.Entry> io) {
     return new IncompleteSnapshots.Entry(
         io.u63("snapshot", IncompleteSnapshots.Entry::snapshot),
-        io.field(LeaseCodec.AWAITED, IncompleteSnapshots.Entry::unflushed));
+        io.field(AwaitedMountCodec.MOUNTS, IncompleteSnapshots.Entry::unflushed));
   }
 }

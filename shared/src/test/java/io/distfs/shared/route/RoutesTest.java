@@ -10,8 +10,8 @@ import io.distfs.shared.maintenance.DiskRequest;
 import io.distfs.shared.maintenance.JobProgress;
 import io.distfs.shared.transport.AdminRpcs;
 import io.distfs.shared.transport.ClusterRpcs;
+import io.distfs.shared.transport.InspectRpcs;
 import io.distfs.shared.transport.MessageKind;
-import io.distfs.shared.transport.MonitoringRpcs;
 import io.distfs.shared.transport.NotLeaderException;
 import io.distfs.shared.transport.Payload;
 import io.distfs.shared.transport.Reply;
@@ -59,12 +59,12 @@ final class RoutesTest {
       RuntimeException failure, String response) {
     List<Runnable> pool = new ArrayList<>();
     routes.serve(
-        MonitoringRpcs.METRICS,
+        InspectRpcs.METRICS,
         _ -> {
           throw failure;
         });
     routes.serve(
-        MonitoringRpcs.THREADS,
+        InspectRpcs.THREADS,
         pool::add,
         _ -> {
           throw failure;

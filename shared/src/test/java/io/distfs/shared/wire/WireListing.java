@@ -2,8 +2,8 @@ package io.distfs.shared.wire;
 
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.transport.AdminRpcs;
+import io.distfs.shared.transport.InspectRpcs;
 import io.distfs.shared.transport.MessageKind;
-import io.distfs.shared.transport.MonitoringRpcs;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -100,7 +100,7 @@ final class WireListing {
     // These requests have no sample. Their tag comes first, or after an ID.
     Stream.<Function<ByteBuffer, ?>>of(
             AdminRpcs.STORE_ADMIN.request().decoder(),
-            MonitoringRpcs.INSPECT.request().decoder(),
+            InspectRpcs.INSPECT.request().decoder(),
             ObjectCodec.REQUEST::decode)
         .forEach(decoder -> probes.add(new Probe(new byte[Long.BYTES + 1], decoder)));
     return probes;

@@ -34,6 +34,7 @@ import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.BlockRpcs;
 import io.distfs.shared.transport.ClusterRpcs;
 import io.distfs.shared.transport.Identity;
+import io.distfs.shared.transport.InspectRpcs;
 import io.distfs.shared.transport.KeyDecisions;
 import io.distfs.shared.transport.Lane;
 import io.distfs.shared.transport.MessageKind;
@@ -210,7 +211,12 @@ final class ArbitraryRequests {
   private static Map<MessageKind, Rpc<?, ?>> rpcs() {
     Map<MessageKind, Rpc<?, ?>> all = new EnumMap<>(MessageKind.class);
     for (Class<?> home :
-        List.of(MetadataRpcs.class, BlockRpcs.class, ClusterRpcs.class, MonitoringRpcs.class)) {
+        List.of(
+            MetadataRpcs.class,
+            BlockRpcs.class,
+            ClusterRpcs.class,
+            MonitoringRpcs.class,
+            InspectRpcs.class)) {
       for (Field field : home.getFields()) {
         try {
           if (field.get(null) instanceof Rpc<?, ?> found) {
