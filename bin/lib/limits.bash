@@ -10,7 +10,8 @@ exec_limits_jvm() { # server|mount ARGUMENT...
   local name=distfs-$1 home folder class_path used_jars
   # Every start waits for it, so it compiles little, verifies no class, and sets up no log.
   local -a options=(
-    -Xmx64m -XX:+UseSerialGC -XX:-UsePerfData -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=8
+    -Xmx64m -XX:CompressedClassSpaceSize=32m -XX:+UseSerialGC
+    -XX:-UsePerfData -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=8
     -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
     -Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider -Dslf4j.internal.verbosity=ERROR
     '-Dpicocli.converters.excludes=java.(sql|time).*' --enable-native-access=ALL-UNNAMED

@@ -24,6 +24,7 @@ class CredentialsFileTest {
         "#!/bin/sh\nexport AWS_ACCESS_KEY_ID='%s'\nexport AWS_SECRET_ACCESS_KEY=\"%s\"",
         "set AWS_ACCESS_KEY_ID=%s\nset AWS_SECRET_ACCESS_KEY=%s",
         "$Env:AWS_ACCESS_KEY_ID=\"%s\"\n$Env:AWS_SECRET_ACCESS_KEY=\"%s\"",
+        "[my größe]\naws_access_key_id=%s\naws_secret_access_key=%s",
         "AWSAccessKeyId=%s\nAWSSecretKey=%s",
         "{\n  \"Version\": 1,\n  \"AccessKeyId\": \"%s\",\n  \"SecretAccessKey\": \"%s\"\n}",
         "{\"AccessKey\": {\"UserName\": \"u\", \"AccessKeyId\": \"%s\", \"SecretAccessKey\": \"%s\"}}",
@@ -48,6 +49,7 @@ class CredentialsFileTest {
       AWS_ACCESS_KEY_ID=HUSH~AWS_SECRET_ACCESS_KEY=HUSH~AWS_SESSION_TOKEN=HUSH HUSH | session token
       [a]~aws_access_key_id=HUSH~[b]~aws_access_key_id=HUSH | several profiles
       [default]~aws_access_key_id=HUSH~[b]~aws_secret_access_key=HUSH | no secret-key
+      [my prod]~aws_access_key_id=HUSH~[b]~aws_access_key_id=HUSH | several profiles
       [default]~role_arn=HUSH | no access-key
       access-key: HUSH~secret-key: HUSH~HUSH== | unknown line
       [default]~aws_access_key_id=HUSH~aws_secret_access_key=HUSH~HUSH== | unknown line

@@ -6,6 +6,7 @@ import io.distfs.mount.option.MountOptions;
 import io.distfs.mount.state.RecordedSettings;
 import io.distfs.mount.takeover.Invocation;
 import io.distfs.shared.config.Config;
+import io.distfs.shared.config.ConfigKey;
 import io.distfs.shared.config.TypedPath;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.sizing.JavaOptions;
@@ -13,7 +14,9 @@ import io.distfs.shared.sizing.JvmLimits;
 import io.distfs.shared.sizing.MemorySetting;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -47,7 +50,7 @@ final class MountLimits {
       limits = limits(new Invocation(List.of(arguments)), arguments);
     } catch (FsException | PicocliException _) {
       // The program meets the same error, and reports it with the right exit status.
-      limits = limits(configuration(List.of(), null), false, JavaOptions.ofEnvironment());
+      limits = limits(MountKeys.SCHEMA.load(null, Map.of()), false, JavaOptions.ofEnvironment());
     }
     limits.printForLauncher(limits.given().sizeHeap() ? SMALL_INITIAL_HEAP : INITIAL_HEAP);
   }
@@ -56,13 +59,13 @@ final class MountLimits {
     RecordedSettings recorded = invocation.recordedSettings();
     if (recorded != null) {
       return limits(
-          configuration(List.of(recorded.sizes()), null),
+          MountKeys.SCHEMA.load(null, settings(List.of(recorded.sizes()))),
           false,
           new JavaOptions(recorded.javaOptions()));
     }
     ParseResult parsed = parse(arguments);
     return limits(
-        configuration(parsed.matchedOptionValue("-o", List.of()), configFile(parsed)),
+        MountKeys.SCHEMA.load(configFile(parsed), overrides(parsed)),
         parsed.hasMatchedOption("--embedded"),
         JavaOptions.ofEnvironment());
   }
@@ -72,10 +75,14 @@ final class MountLimits {
     CommandSpec command = CommandSpec.create();
     command.addOption(OptionSpec.builder("-o").type(List.class).build());
     command.addOption(OptionSpec.builder("-f").build()); // as in -fo OPTIONS
-    for (String name : List.of("--config", "--embedded", "--background-of")) {
+    for (String name :
+        List.of("--config", "--embedded", "--background-of", "--servers", "--wait", "--adapter")) {
       command.addOption(OptionSpec.builder(name).type(String.class).build());
     }
-    return new CommandLine(command).setUnmatchedArgumentsAllowed(true).parseArgs(arguments);
+    return new CommandLine(command)
+        .setExpandAtFiles(false)
+        .setUnmatchedArgumentsAllowed(true)
+        .parseArgs(arguments);
   }
 
   private static @Nullable Path configFile(ParseResult parsed) {
@@ -86,10 +93,20 @@ final class MountLimits {
     return Files.isRegularFile(file) ? file : null; // a pipe can be read only once
   }
 
-  private static Config configuration(List<String> options, @Nullable Path file) {
+  /** All of them, because the file may hold an invalid value for a key that an option overrides. */
+  private static Map<String, String> overrides(ParseResult parsed) {
+    Map<String, String> given = new HashMap<>(settings(parsed.matchedOptionValue("-o", List.of())));
+    for (ConfigKey<?> key : List.of(MountKeys.SERVERS, MountKeys.WAIT, MountKeys.ADAPTER)) {
+      if (parsed.hasMatchedOption(key.name())) {
+        given.put(key.name(), parsed.matchedOptionValue(key.name(), ""));
+      }
+    }
+    return given;
+  }
+
+  private static Map<String, String> settings(List<String> options) {
     // As root: the program itself checks which options the user may give.
-    return MountKeys.SCHEMA.load(
-        file, MountOptions.parse(options, MountKeys.names(), true).settings());
+    return MountOptions.parse(options, MountKeys.names(), true).settings();
   }
 
   private static JvmLimits limits(Config config, boolean isEmbedded, JavaOptions given) {

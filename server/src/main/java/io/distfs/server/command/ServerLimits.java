@@ -42,6 +42,7 @@ final class ServerLimits {
   private static @Nullable Path configFile(String[] arguments) {
     OptionSpec option = OptionSpec.builder("--config").type(String.class).build();
     new CommandLine(CommandSpec.create().addOption(option))
+        .setExpandAtFiles(false)
         .setUnmatchedArgumentsAllowed(true)
         .parseArgs(arguments);
     String file = option.getValue();

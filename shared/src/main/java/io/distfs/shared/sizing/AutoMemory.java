@@ -3,7 +3,6 @@ package io.distfs.shared.sizing;
 import io.distfs.shared.config.ByteSize;
 import io.distfs.shared.proc.ProcessFiles;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -78,11 +77,9 @@ record AutoMemory(Path root, Path cgroups, long requestBytes) {
   /** None if the file is absent or hidden, as the ancestors of a container's cgroup are. */
   private static List<String> lines(Path file) {
     try {
-      return Files.isReadable(file)
-          ? Files.readAllLines(file, StandardCharsets.ISO_8859_1)
-          : List.of();
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot read " + file, e);
+      return Files.readAllLines(file, StandardCharsets.ISO_8859_1);
+    } catch (IOException _) {
+      return List.of(); // a security module can refuse what the file's mode allows
     }
   }
 }

@@ -31,7 +31,10 @@ public record StoreOptions(
   /** Below it, the objects that a backup has in flight would outlast the command's patience. */
   private static final long BYTES_PER_SECOND_MIN = 64 << 10;
 
-  private static final int HOST_CHARACTERS_MAX = 253;
+  /** A URL allows more, but a server of 0.4.0 could not use a store with such a proxy. */
+  private static final Pattern HOST =
+      Pattern.compile("[\\p{Alnum}.-]{1,253}|\\[[\\p{XDigit}:.]{2,45}]");
+
   private static final int PORT_MAX = 65_535;
   private static final Pattern CLASS = Pattern.compile("[A-Z0-9_]{0,64}");
   private static final Set<String> ARCHIVES = Set.of("GLACIER", "DEEP_ARCHIVE");
@@ -71,11 +74,7 @@ public record StoreOptions(
       int port = url.getPort();
       boolean isOnlyHostAndPort =
           proxy.replaceFirst("/$", "").equals("http://" + host + ":" + port);
-      return isOnlyHostAndPort
-              && !host.isEmpty()
-              && host.length() <= HOST_CHARACTERS_MAX
-              && port > 0
-              && port <= PORT_MAX
+      return isOnlyHostAndPort && HOST.matcher(host).matches() && port > 0 && port <= PORT_MAX
           ? Optional.of(InetSocketAddress.createUnresolved(host, port))
           : Optional.empty();
     } catch (URISyntaxException | MalformedURLException | IllegalArgumentException _) {

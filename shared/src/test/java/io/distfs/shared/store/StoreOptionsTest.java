@@ -25,6 +25,8 @@ class StoreOptionsTest {
         "http://:3128",
         "https://proxy:3128",
         "http://proxy:0",
+        "http://squid_proxy:3128",
+        "http://$PROXY:3128",
         "http://proxy:65536",
         "http://a:HUSH@proxy:3128",
         "http://proxy:3128/HUSH",

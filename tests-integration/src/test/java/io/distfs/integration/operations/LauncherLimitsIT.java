@@ -75,6 +75,12 @@ class LauncherLimitsIT {
         .contains(heap(512), direct(1536));
   }
 
+  @Test
+  void placeholderThatAnOptionOverridesLeavesTheSizes() throws IOException {
+    Files.writeString(directory.resolve("mount.yaml"), "servers: HOST:PORT\nmemory: 3GiB");
+    assertThat(flags("distfs-mount mnt --config mount.yaml --servers a")).contains(heap(1024));
+  }
+
   @ParameterizedTest
   @CsvSource({"distfs-server, 16640", "distfs-mount, 4352", "distfs-mount --embedded data, 768"})
   void mountsLeaveMostOfALargeMachineToApplications(String command, long heapMebibytes) {
