@@ -136,8 +136,8 @@ class PackageIT {
 
   @Test
   void settingsAndFileNamesAreCompleted() {
-    assertThat(Completion.byBash(root, "distfs get . compr")).containsExactly("compression");
-    assertThat(Completion.byZsh(root, "distfs set . compr")).contains("compression");
+    assertThat(Completion.byBash(root, "distfs get /mnt compr")).containsExactly("compression");
+    assertThat(Completion.byZsh(root, "distfs set /mnt compr")).contains("compression");
     assertThat(Completion.byZsh(root, "distfs-mount --token-file usr/")).contains("sbin/");
   }
 
