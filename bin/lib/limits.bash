@@ -14,8 +14,8 @@ exec_limits_jvm() { # server|mount ARGUMENT...
     -XX:-UsePerfData -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=8
     -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
     -Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider -Dslf4j.internal.verbosity=ERROR
-    '-Dpicocli.converters.excludes=java.(sql|time).*' --enable-native-access=ALL-UNNAMED
-    -Xlog:disable -XX:+DisplayVMOutputToStderr
+    '-Dpicocli.converters.excludes=java.(sql|time).*' -Dpicocli.disable.closures=true
+    --enable-native-access=ALL-UNNAMED -Xlog:disable -XX:+DisplayVMOutputToStderr
   )
   prepare_launch
   # The JVM opens jars in order until it finds a class, so these come first.
