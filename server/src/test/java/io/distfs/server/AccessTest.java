@@ -178,7 +178,7 @@ class AccessTest {
     Token token = token(Token.Role.MOUNT, 600, 5);
     enrol(cluster.addresses().getFirst(), token, 1);
     HostPort closed = FreePort.next();
-    ServerWish wish = new ServerWish(new UUID(9, 9), null, closed, closed, 99, null, false);
+    ServerWish wish = new ServerWish(new UUID(9, 9), null, closed, closed, 99, null, false, null);
     assertThatThrownBy(
             () ->
                 enrol(

@@ -7,6 +7,7 @@ import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.AwaitLease;
 import io.distfs.shared.message.AwaitRecall;
 import io.distfs.shared.message.Generation;
+import io.distfs.shared.message.KeepAlive;
 import io.distfs.shared.message.LeasedKeepAlive;
 import io.distfs.shared.message.LeasedOutcome;
 import io.distfs.shared.message.LeasedQuery;
@@ -70,7 +71,8 @@ public final class LeasingClient implements AutoCloseable {
   }
 
   public LeasedKeepAlive.Reply keepAlive() {
-    LeasedKeepAlive sign = new LeasedKeepAlive(session, generation, 0);
+    LeasedKeepAlive sign =
+        new LeasedKeepAlive(session, generation, 0, false, KeepAlive.NO_POSITION, false);
     LeasedKeepAlive.Reply reply =
         LeaseCodec.KEEP_ALIVE_REPLY.decode(
             client.callLeader(MessageKind.LEASED_KEEP_ALIVE, LeaseCodec.KEEP_ALIVE.encode(sign)));

@@ -283,17 +283,6 @@ public final class HeldLeases implements Validity {
     }
   }
 
-  /** There are no leases: the servers do not know them. */
-  void end() {
-    lock.lock();
-    try {
-      term = null;
-      leases.clear();
-    } finally {
-      lock.unlock();
-    }
-  }
-
   /**
    * An answer has come, and nobody has read it yet.
    *

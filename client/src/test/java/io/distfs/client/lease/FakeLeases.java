@@ -95,7 +95,14 @@ public final class FakeLeases {
   /** The response to a keep-alive. */
   public LeasedKeepAlive.Reply renew(KeepAlive.Reply alive) {
     return new LeasedKeepAlive.Reply(
-        alive, generation(), BELIEVED_MILLIS, hasRoom && !isInlineFull, time, true, isInlineFull);
+        alive,
+        generation(),
+        BELIEVED_MILLIS,
+        hasRoom && !isInlineFull,
+        time,
+        true,
+        isInlineFull,
+        Set.of());
   }
 
   /** Those of the inodes that another session has leased. */

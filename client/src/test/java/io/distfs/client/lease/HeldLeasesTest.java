@@ -128,12 +128,11 @@ class HeldLeasesTest {
 
   @Test
   void withoutLeasesAnswersHoldForATime() {
+    HeldLeases none = new HeldLeases(clock, Validity.ofNanos(clock, SECOND));
     long asked = clock.nanos();
-    answer(FIRST, asked, Lease.Kind.READ);
-    held.end();
-    assertThat(held.holds(OTHER, asked)).isTrue();
+    assertThat(none.holds(INODE, asked)).isTrue();
     clock.advance(Duration.ofNanos(SECOND));
-    assertThat(held.holds(INODE, asked)).isFalse();
+    assertThat(none.holds(INODE, asked)).isFalse();
   }
 
   @Test

@@ -8,6 +8,7 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Generation;
+import io.distfs.shared.message.KeepAlive;
 import io.distfs.shared.message.LeasedKeepAlive;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
@@ -51,7 +52,8 @@ public final class SimulatedSession {
   }
 
   public LeasedKeepAlive.Reply keepAlive() {
-    return keepAlive(new LeasedKeepAlive(id, Generation.NONE, 0));
+    return keepAlive(
+        new LeasedKeepAlive(id, Generation.NONE, 0, false, KeepAlive.NO_POSITION, false));
   }
 
   public LeasedKeepAlive.Reply keepAlive(LeasedKeepAlive request) {

@@ -23,20 +23,10 @@ public record Observations(
     long totalBytes,
     long freeBytes,
     List<Slowness> slow) {
-  /** Where nothing is slow. */
-  public Observations(
-      List<Polled> servers,
-      Set<ServerId> unreachable,
-      Set<ServerId> voters,
-      Duration repairIdle,
-      long totalBytes,
-      long freeBytes) {
-    this(servers, unreachable, voters, repairIdle, totalBytes, freeBytes, List.of());
-  }
 
   /** Where only the cluster state is at hand. */
   public static final Observations NONE =
-      new Observations(List.of(), Set.of(), Set.of(), Duration.ZERO, 0, 0);
+      new Observations(List.of(), Set.of(), Set.of(), Duration.ZERO, 0, 0, List.of());
 
   /** A server's vitals, with the observer's Unix times of request and response. */
   public record Polled(ServerId server, Vitals vitals, long askedMillis, long answeredMillis) {

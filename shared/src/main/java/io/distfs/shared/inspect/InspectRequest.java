@@ -8,12 +8,7 @@ import java.util.List;
 /** A request of kind INSPECT. None recalls a lease, so none waits for a mount. Immutable. */
 public sealed interface InspectRequest {
   /** The next page of sessions by ID; an empty page ends the list. */
-  record Sessions(SessionId after, boolean withScopes) implements InspectRequest {
-    /** As every server understands it. */
-    public Sessions(SessionId after) {
-      this(after, false);
-    }
-  }
+  record Sessions(SessionId after, boolean withScopes) implements InspectRequest {}
 
   /** The next page of locked files by inode number; an empty page ends the list. */
   record LockedFiles(long after) implements InspectRequest {}

@@ -35,11 +35,6 @@ public record Token(
     }
   }
 
-  /** Without a scope. */
-  public Token(Role role, int number, ByteString secret, List<Server> servers) {
-    this(role, number, secret, servers, false);
-  }
-
   /** What the holder of a token may have his machine be. */
   public enum Role {
     /** It mounts, and is root on all files. */

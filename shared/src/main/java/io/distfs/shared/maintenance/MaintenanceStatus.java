@@ -11,14 +11,10 @@ import java.util.List;
 public record MaintenanceStatus(
     List<Activity> activities, long reclaimableBytes, StorageUsage storage) {
   /** Where there is no leader, or one from before this message. */
-  public static final MaintenanceStatus UNKNOWN = new MaintenanceStatus(List.of(), -1);
+  public static final MaintenanceStatus UNKNOWN =
+      new MaintenanceStatus(List.of(), -1, StorageUsage.UNKNOWN);
 
   public MaintenanceStatus {
     activities = List.copyOf(activities);
-  }
-
-  /** In the form that older programs understand. */
-  public MaintenanceStatus(List<Activity> activities, long reclaimableBytes) {
-    this(activities, reclaimableBytes, StorageUsage.UNKNOWN);
   }
 }

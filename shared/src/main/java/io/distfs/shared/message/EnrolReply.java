@@ -39,10 +39,5 @@ public record EnrolReply(
    * @param level that the cluster's log began with
    * @param predecessor the UUID of the server that it replaces, whose disks it may adopt
    */
-  public record Place(ServerId number, ClusterMap born, int level, @Nullable UUID predecessor) {
-    /** Without disks to adopt. */
-    public Place(ServerId number, ClusterMap born, int level) {
-      this(number, born, level, null);
-    }
-  }
+  public record Place(ServerId number, ClusterMap born, int level, @Nullable UUID predecessor) {}
 }

@@ -23,21 +23,10 @@ public record Introduction(
     long logEnd,
     long logEndThere,
     long incarnation) {
-  /** Without an incarnation. */
-  public Introduction(
-      Log log,
-      UUID folder,
-      int level,
-      String adminSocket,
-      boolean isReplaced,
-      long logEnd,
-      long logEndThere) {
-    this(log, folder, level, adminSocket, isReplaced, logEnd, logEndThere, 0);
-  }
 
   /** Of a server without a log. */
   public Introduction(Log log, UUID folder, int level, String adminSocket, boolean isReplaced) {
-    this(log, folder, level, adminSocket, isReplaced, 0, 0);
+    this(log, folder, level, adminSocket, isReplaced, 0, 0, 0);
   }
 
   /** What a server's folder remembers of the cluster's log. */

@@ -23,16 +23,6 @@ public record LeasedKeepAlive(
     boolean takesContentLeases,
     long orphanPosition,
     boolean deliversLate) {
-  /** As version 0.3 sends it. */
-  public LeasedKeepAlive(
-      SessionId session, Generation generation, long clean, boolean takesContentLeases) {
-    this(session, generation, clean, takesContentLeases, KeepAlive.NO_POSITION, false);
-  }
-
-  /** In the form that every leader reads. */
-  public LeasedKeepAlive(SessionId session, Generation generation, long clean) {
-    this(session, generation, clean, false);
-  }
 
   /** What a client adapts its changes to. */
   public enum Hint {
@@ -68,46 +58,5 @@ public record LeasedKeepAlive(
       @Nullable Timestamp time,
       boolean offersContentLeases,
       boolean isInlineFull,
-      Set<Hint> hints) {
-    /** Of a leader without hints. */
-    public Reply(
-        KeepAlive.Reply alive,
-        Generation generation,
-        int believedMillis,
-        boolean hasRoom,
-        @Nullable Timestamp time,
-        boolean offersContentLeases,
-        boolean isInlineFull) {
-      this(
-          alive,
-          generation,
-          believedMillis,
-          hasRoom,
-          time,
-          offersContentLeases,
-          isInlineFull,
-          Set.of());
-    }
-
-    /** Of a leader that does not tell the reason for a lack of room. */
-    public Reply(
-        KeepAlive.Reply alive,
-        Generation generation,
-        int believedMillis,
-        boolean hasRoom,
-        @Nullable Timestamp time,
-        boolean offersContentLeases) {
-      this(alive, generation, believedMillis, hasRoom, time, offersContentLeases, false);
-    }
-
-    /** Of a leader without content leases. */
-    public Reply(
-        KeepAlive.Reply alive,
-        Generation generation,
-        int believedMillis,
-        boolean hasRoom,
-        @Nullable Timestamp time) {
-      this(alive, generation, believedMillis, hasRoom, time, false);
-    }
-  }
+      Set<Hint> hints) {}
 }

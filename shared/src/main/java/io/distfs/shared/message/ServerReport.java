@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param key by which other machines are to know it; null if only its own reaches it
  * @param here where its own machine reaches it; null if it does not say
  * @param sessionMillis how long it is to keep a silent session; 0 if it does not say
- * @param store what repair needs to know of its blocks; null from older servers
+ * @param store what repair needs to know of its blocks; null if the report has none
  */
 @Supported
 public record ServerReport(

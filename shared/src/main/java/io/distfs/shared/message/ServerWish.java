@@ -25,16 +25,4 @@ public record ServerWish(
     int levelHighest,
     @Nullable ServerId replaces,
     boolean lost,
-    @Nullable UUID diskOwner) {
-  /** Without labelled disks. */
-  public ServerWish(
-      UUID folder,
-      @Nullable ServerId number,
-      HostPort here,
-      HostPort address,
-      int levelHighest,
-      @Nullable ServerId replaces,
-      boolean lost) {
-    this(folder, number, here, address, levelHighest, replaces, lost, null);
-  }
-}
+    @Nullable UUID diskOwner) {}

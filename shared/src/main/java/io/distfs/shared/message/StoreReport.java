@@ -12,7 +12,7 @@ import io.distfs.shared.Supported;
  * @param uncommittedBlock the ID of a stored block that its writer has yet to commit; 0 if it knows
  *     none
  * @param lacksDisk whether a disk is missing or failing, so that its space is not in the report
- * @param repairCopies how many copies its disks take at once beside clients; 1 from older servers
+ * @param repairCopies how many copies its disks take at once beside clients
  */
 @Supported
 public record StoreReport(

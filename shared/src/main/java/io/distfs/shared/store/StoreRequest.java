@@ -26,14 +26,6 @@ public sealed interface StoreRequest {
       @Nullable StoreCredentials credentials,
       StoreOptions.Change options)
       implements StoreRequest {
-    /** Keeps the region and the options. */
-    public Update(
-        StorageClass.InStore store,
-        String endpoint,
-        String caPem,
-        @Nullable StoreCredentials credentials) {
-      this(store, endpoint, caPem, credentials, StoreOptions.Change.NONE);
-    }
 
     /** The store as it is to be. */
     public Store applyTo(Store old) {

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class TokenInputTest {
   private static final Token TOKEN =
-      new Token(Token.Role.SERVER, 7, ByteString.of("sixteen letters!"), List.of());
+      new Token(Token.Role.SERVER, 7, ByteString.of("sixteen letters!"), List.of(), false);
   private static final String TEXT = TOKEN.text();
 
   @TempDir Path directory;

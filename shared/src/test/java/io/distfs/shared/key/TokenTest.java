@@ -23,7 +23,7 @@ class TokenTest {
     for (int i = 1; i <= servers; i++) {
       all.add(Token.Server.of(new HostPort("10.0.0." + (10 + i), 7400), key(i)));
     }
-    return new Token(role, 7, ByteString.of("sixteen letters!"), all);
+    return new Token(role, 7, ByteString.of("sixteen letters!"), all, false);
   }
 
   private static KeyId key(int of) {

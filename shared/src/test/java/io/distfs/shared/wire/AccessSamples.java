@@ -53,7 +53,8 @@ final class AccessSamples {
     all.add(new Sample<>("access/enrol", request, EnrolCodec.REQUEST));
     all.add(new Sample<>("access/enrol-passed-on", request.ofKey(KEY), EnrolCodec.REQUEST));
     all.add(new Sample<>("access/enrol-reply", REPLY, EnrolCodec.REPLY));
-    ServerWish wish = new ServerWish(new UUID(3, 4), null, HERE, PLACE, 5, new ServerId(3), true);
+    ServerWish wish =
+        new ServerWish(new UUID(3, 4), null, HERE, PLACE, 5, new ServerId(3), true, null);
     all.add(
         new Sample<>(
             "access/enrol-server",
@@ -63,7 +64,9 @@ final class AccessSamples {
         new Sample<>(
             "access/enrol-server-reply",
             new EnrolReply(
-                MAP.cluster(), List.of(SERVER), new EnrolReply.Place(new ServerId(4), MAP, 5)),
+                MAP.cluster(),
+                List.of(SERVER),
+                new EnrolReply.Place(new ServerId(4), MAP, 5, null)),
             EnrolCodec.REPLY));
     requests()
         .forEach(
@@ -107,7 +110,7 @@ final class AccessSamples {
     all.put(
         "add-server",
         new AdminRequest.AddServer(
-            KEY, "d", new ServerWish(new UUID(3, 4), null, HERE, PLACE, 5, null, false)));
+            KEY, "d", new ServerWish(new UUID(3, 4), null, HERE, PLACE, 5, null, false, null)));
     all.put("change-members", new AdminRequest.ChangeMembers(new MemberChange.SetCopies(2)));
     return all;
   }
@@ -118,7 +121,7 @@ final class AccessSamples {
     all.put(
         "new-token",
         new AdminAnswer.NewToken(
-            new Token(Token.Role.MOUNT, 7, SECRET, List.of(Token.Server.of(PLACE, KEY)))));
+            new Token(Token.Role.MOUNT, 7, SECRET, List.of(Token.Server.of(PLACE, KEY)), false)));
     all.put(
         "tokens",
         new AdminAnswer.Tokens(

@@ -25,6 +25,8 @@ import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.message.Recalled;
 import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** One of every message about leases. */
 final class LeaseSamples {
@@ -39,21 +41,13 @@ final class LeaseSamples {
     return List.of(
         new Sample<>(
             "lease/keep-alive",
-            new LeasedKeepAlive(SESSION, GENERATION, 77),
+            new LeasedKeepAlive(SESSION, GENERATION, 77, false, KeepAlive.NO_POSITION, false),
             LeaseCodec.KEEP_ALIVE),
         new Sample<>(
-            "lease/keep-alive-reply",
-            new LeasedKeepAlive.Reply(
-                new KeepAlive.Reply(17, 4, 30_000), GENERATION, 8000, true, null),
-            LeaseCodec.KEEP_ALIVE_REPLY),
+            "lease/keep-alive-reply", reply(true, null, false, false), LeaseCodec.KEEP_ALIVE_REPLY),
         new Sample<>(
             "lease/keep-alive-reply-with-time",
-            new LeasedKeepAlive.Reply(
-                new KeepAlive.Reply(17, 4, 30_000),
-                GENERATION,
-                8000,
-                true,
-                new Timestamp(0x6955b900, 5)),
+            reply(true, new Timestamp(0x6955b900, 5), false, false),
             LeaseCodec.KEEP_ALIVE_REPLY),
         new Sample<>(
             "lease/keep-alive-with-position",
@@ -75,7 +69,10 @@ final class LeaseSamples {
                 GENERATION,
                 8000,
                 true,
-                null),
+                null,
+                false,
+                false,
+                Set.of()),
             LeaseCodec.KEEP_ALIVE_REPLY),
         new Sample<>(
             "lease/query",
@@ -114,17 +111,15 @@ final class LeaseSamples {
             RecallCodec.RECALLED),
         new Sample<>(
             "lease/keep-alive-reply-offering-content-leases",
-            new LeasedKeepAlive.Reply(
-                new KeepAlive.Reply(17, 4, 30_000), GENERATION, 8000, true, null, true),
+            reply(true, null, true, false),
             LeaseCodec.KEEP_ALIVE_REPLY),
         new Sample<>(
             "lease/keep-alive-reply-at-the-inline-cap",
-            new LeasedKeepAlive.Reply(
-                new KeepAlive.Reply(17, 4, 30_000), GENERATION, 8000, false, null, false, true),
+            reply(false, null, false, true),
             LeaseCodec.KEEP_ALIVE_REPLY),
         new Sample<>(
             "lease/keep-alive-taking-content-leases",
-            new LeasedKeepAlive(SESSION, GENERATION, 77, true),
+            new LeasedKeepAlive(SESSION, GENERATION, 77, true, KeepAlive.NO_POSITION, false),
             LeaseCodec.KEEP_ALIVE),
         new Sample<>(
             "lease/recall-of-attributes",
@@ -151,5 +146,15 @@ final class LeaseSamples {
             LeaseCodec.UNFLUSHED),
         new Sample<>(
             "lease/await-lease", new AwaitLease(SESSION, WANTED), RecallCodec.AWAIT_LEASE));
+  }
+
+  private static LeasedKeepAlive.Reply reply(
+      boolean hasRoom,
+      @Nullable Timestamp time,
+      boolean offersContentLeases,
+      boolean isInlineFull) {
+    var alive = new KeepAlive.Reply(17, 4, 30_000);
+    return new LeasedKeepAlive.Reply(
+        alive, GENERATION, 8000, hasRoom, time, offersContentLeases, isInlineFull, Set.of());
   }
 }

@@ -15,6 +15,7 @@ import io.distfs.shared.maintenance.MaintenanceStatus;
 import io.distfs.shared.maintenance.Operation;
 import io.distfs.shared.maintenance.ScrubReport;
 import io.distfs.shared.maintenance.ScrubRequest;
+import io.distfs.shared.store.StorageUsage;
 import java.util.List;
 
 /** The messages of maintenance commands, compaction and scrub. */
@@ -34,7 +35,8 @@ final class MaintenanceSamples {
             MaintenanceCodec.PROGRESS),
         new Sample<>(
             "maintenance/status",
-            new MaintenanceStatus(List.of(new Activity("scrub", "x", 9, -1, false)), 4096),
+            new MaintenanceStatus(
+                List.of(new Activity("scrub", "x", 9, -1, false)), 4096, StorageUsage.UNKNOWN),
             MaintenanceCodec.STATUS),
         new Sample<>("maintenance/scrub", new ScrubRequest(5, 77), MaintenanceCodec.SCRUB),
         new Sample<>(

@@ -164,7 +164,9 @@ public final class ReadOnlyClient {
             MessageKind.KEEP_ALIVE,
             KeepAliveCodec.REQUEST.encode(new KeepAlive(other)),
             MessageKind.LEASED_KEEP_ALIVE,
-            LeaseCodec.KEEP_ALIVE.encode(new LeasedKeepAlive(other, Generation.NONE, 0)),
+            LeaseCodec.KEEP_ALIVE.encode(
+                new LeasedKeepAlive(
+                    other, Generation.NONE, 0, false, KeepAlive.NO_POSITION, false)),
             MessageKind.LEASED_QUERY,
             LeaseCodec.QUERY.encode(
                 new LeasedQuery(other, Generation.NONE, new Query.StatFilesystem())),

@@ -82,7 +82,12 @@ final class CrowdMember {
       LeasedKeepAlive sent = LeaseCodec.KEEP_ALIVE.decode(header);
       return LeaseCodec.KEEP_ALIVE.encode(
           new LeasedKeepAlive(
-              sent.session(), sent.generation(), sent.clean(), sent.takesContentLeases()));
+              sent.session(),
+              sent.generation(),
+              sent.clean(),
+              sent.takesContentLeases(),
+              KeepAlive.NO_POSITION,
+              false));
     }
     return kind == MessageKind.KEEP_ALIVE
         ? KeepAliveCodec.REQUEST.encode(

@@ -25,6 +25,7 @@ import io.distfs.shared.store.BackupId;
 import io.distfs.shared.store.ObjectRequest;
 import io.distfs.shared.store.Store;
 import io.distfs.shared.store.StoreCredentials;
+import io.distfs.shared.store.StoreOptions;
 import io.distfs.shared.store.StoreRequest;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -399,7 +400,9 @@ record RollbackCases(StoreRig real) {
       Cluster.awaitTrue(() -> real.healthCodes().contains("STORE_UNAVAILABLE"), "the outage");
       Cluster.sleep(Duration.ofMillis(200L * round)); // to cover the monitor's period
       real.bucket.outages.clear();
-      var update = new StoreRequest.Update(STORE.id(), "", "", new StoreCredentials(name, name));
+      var update =
+          new StoreRequest.Update(
+              STORE.id(), "", "", new StoreCredentials(name, name), StoreOptions.Change.NONE);
       assertThat(real.run(update).detail()).startsWith("Updated");
       List<JobProgress> reports = real.follow(Operation.MIGRATE_NOW);
       assertThat(reports).map(JobProgress::detail).noneMatch(text -> text.contains("unavailable"));
