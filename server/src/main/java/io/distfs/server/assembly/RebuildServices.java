@@ -33,7 +33,7 @@ final class RebuildServices {
     chores.repeat(
         TaskSpec.fromStart("peers", PERIOD), () -> core.damage().setPeers(core.peers().others()));
     chores.repeat(
-        TaskSpec.onEveryServer("snapshot-offers", PERIOD), core.raft().snapshots()::expireOffers);
+        TaskSpec.fromStart("snapshot-offers", PERIOD), core.raft().snapshots()::expireOffers);
     closing
         .add("snapshot renewal", core.tasks().lane("distfs-snapshot-renewal"))
         .repeat(TaskSpec.onEveryServer("snapshot-renewal", PERIOD), scrub::renewSnapshot);

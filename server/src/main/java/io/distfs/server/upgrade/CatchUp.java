@@ -43,6 +43,12 @@ public final class CatchUp implements PeerRpc.Company {
 
   private static final Logger LOG = LoggerFactory.getLogger(CatchUp.class);
 
+  /**
+   * A peer that rebuilds its metadata needs these, and {@code recover} must see that this one runs.
+   */
+  private static final Set<MessageKind> ALWAYS_SERVED =
+      Set.of(MessageKind.CLUSTER, MessageKind.OFFER_SNAPSHOT, MessageKind.RAFT);
+
   private final IntSupplier stateLevel;
   private final Set<ServerId> oldPeers = new ConcurrentSkipListSet<>();
   private final Map<MessageKind, RequestHandler> refusals = Routes.unavailable(this::explain);
@@ -94,9 +100,10 @@ public final class CatchUp implements PeerRpc.Company {
         : ProtocolVersion.LOWEST;
   }
 
-  /** A {@link Routes.Filter} that lets only servers through until this is done. */
+  /** A {@link Routes.Filter} that refuses the requests of clients until this is done. */
   public RequestHandler gate(MessageKind kind, RequestHandler handler) {
-    RequestHandler refusal = refusals.getOrDefault(kind, handler);
+    RequestHandler refusal =
+        ALWAYS_SERVED.contains(kind) ? handler : refusals.getOrDefault(kind, handler);
     return (request, responder) ->
         (isDone() || request.fromServer() ? handler : refusal).handle(request, responder);
   }

@@ -1,5 +1,9 @@
 package io.distfs.server.upgrade;
 
+import java.time.Duration;
+import io.distfs.shared.wire.Empty;
+import io.distfs.shared.transport.AdminRpcs;
+import io.distfs.shared.transport.AdminCall;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -73,7 +77,8 @@ class CatchUpTest {
       ServerId first = cluster.ids().getFirst();
       cluster.start(first);
       TestClient client = cluster.newClient();
-      assertThatThrownBy(() -> client.cluster(cluster.address(first)))
+      assertThat(client.cluster(cluster.address(first)).local().level()).isEqualTo(Level.FIRST);
+      assertThatThrownBy(() -> client.verifyAt(cluster.address(first), 0))
           .hasMessageContaining("at feature level 0");
       assertThat(cluster.get(first, "/readyz")).contains("majority");
 

@@ -133,6 +133,30 @@ class KilledClustersIT {
   }
 
   @Test
+  void waitingServerPreventsARecoveryAndHelpsToRebuildMetadata() {
+    unpack("ea7bda5f");
+    ServerProcess waiting = cluster.servers().getLast();
+    ServerProcess damaged = cluster.servers().getFirst();
+    waiting.start();
+    await().atMost(LIMIT).until(() -> waiting.logTail().contains("answers on"));
+
+    List<String> recover =
+        List.of(
+            Checkout.bin("distfs-server"),
+            "recover",
+            "--as-new-cluster",
+            "--config",
+            damaged.config().toString());
+    assertThat(Shell.run(LIMIT, host.command(recover)).text()).contains("the quorum is not lost");
+
+    Shell.bash("cd '%s'/meta; truncate -c -s 100 */*.sst".formatted(damaged.data()));
+    damaged.start();
+    awaitLevel(FeatureLevel.LOWEST_SERVED, 2);
+    assertThat(waiting.log()).content().contains("rebuilds its metadata from this one");
+    checkFiles();
+  }
+
+  @Test
   void indexWaitsOnlyWhileAMetadataDiskHasNoSpaceToSpare() throws IOException {
     try (LoopDevice device = LoopDevice.ext4(directory.resolve("disk"), 8192);
         cluster) {
