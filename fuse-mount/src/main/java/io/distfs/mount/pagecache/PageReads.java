@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Fills the kernel's pages, under a lease: other callers that wait for the same pages may have come
@@ -237,7 +238,9 @@ final class PageReads {
       try {
         // An empty response leaves the size too large, and overtakes the reads of earlier pages.
         boolean isInexact = count == 0 && request.offset() > 0;
-        if (isOvertaken ? isRepeatable() : isInexact && isCertainlyRepeatable()) {
+        if (isInexact && followsOlder()) {
+          return false; // a refusal would keep that read from its turn until it is overtaken
+        } else if (isOvertaken ? isRepeatable() : isInexact && isCertainlyRepeatable()) {
           Waiting.pause(
               Duration.ofNanos(file.ask(reads -> reads.nanosUntilCalm(CachedFile.now()))));
           file.pages.leftUnfilled(request.offset(), request.end());
@@ -286,10 +289,21 @@ final class PageReads {
     }
 
     private boolean followsAnother() {
+      return readsOfEarlierPages().findAny().isPresent();
+    }
+
+    /** Later reads do not count, or a busy file would keep this one waiting. */
+    private boolean followsOlder() {
+      return readsOfEarlierPages()
+          .anyMatch(other -> other.origin().receivedNanos() - read.origin().receivedNanos() < 0);
+    }
+
+    private Stream<Read> readsOfEarlierPages() {
       long first = file.ask(ShortReads::firstOffsetInTurn);
       return inFlight.stream()
           .filter(other -> other.inode.equals(inode))
-          .anyMatch(other -> other.read.offset() >= first && other.read.offset() < read.offset());
+          .map(other -> other.read)
+          .filter(other -> other.offset() >= first && other.offset() < read.offset());
     }
 
     private boolean isCertainlyRepeatable() {

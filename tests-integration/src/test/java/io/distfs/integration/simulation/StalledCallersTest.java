@@ -192,6 +192,35 @@ class StalledCallersTest {
         });
   }
 
+  @Test
+  void readaheadBeyondTheEndDoesNotOvertakeTheReadOfTheLastPage(SimulatedNetwork network) {
+    CompletableFuture<Void> isReading = new CompletableFuture<>();
+    withLog(
+        network,
+        vfs -> withSlowFirstRead(vfs, isReading),
+        log -> {
+          log.truncate(8L * KernelInode.PAGE);
+          KernelFile file = new KernelFile(log.kernel, log.id, READ_ONLY, STALLED);
+          KernelReads beyond =
+              new KernelReads(new KernelFile(log.kernel, log.id, READ_ONLY, READER));
+          log.truncate(2);
+          Cluster.sleep(Duration.ofSeconds(1));
+          CompletableFuture<Void> other =
+              Cluster.inThread(
+                  Scheduler.current(),
+                  "other",
+                  () -> {
+                    isReading.join();
+                    var _ = beyond.splice(4L * KernelInode.PAGE, 1);
+                  });
+
+          var _ = new KernelReads(file).fault(0, false);
+
+          assertThat(new KernelReads(file).read(0, 5)).containsExactly(1, 2);
+          other.join();
+        });
+  }
+
   /** The read outlasts the time for which a recall waits for any read. */
   private static Vfs withSlowFirstRead(Vfs vfs, CompletableFuture<Void> isReading) {
     return (Vfs)
