@@ -190,6 +190,9 @@ public final class LeaseKeeper {
     if (held.lapsed()) {
       background.execute(frontEnd::forgetContent);
     }
+    if (session == null) {
+      firstReply.complete(null); // no keep-alive is sent that could end the wait
+    }
     HostPort leader = metadata.leader();
     // A late command of a dead predecessor would change what is cached, without a recall.
     if (session == null || leader == null || session.isResuming()) {
