@@ -1,9 +1,5 @@
 package io.distfs.server.upgrade;
 
-import java.time.Duration;
-import io.distfs.shared.wire.Empty;
-import io.distfs.shared.transport.AdminRpcs;
-import io.distfs.shared.transport.AdminCall;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -19,10 +15,14 @@ import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.FeatureLevel;
 import io.distfs.shared.message.Introduction;
+import io.distfs.shared.transport.AdminCall;
+import io.distfs.shared.transport.AdminRpcs;
 import io.distfs.shared.transport.Greeting;
 import io.distfs.shared.transport.Identity;
 import io.distfs.shared.transport.ProtocolVersion;
+import io.distfs.shared.wire.Empty;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -78,7 +78,13 @@ class CatchUpTest {
       cluster.start(first);
       TestClient client = cluster.newClient();
       assertThat(client.cluster(cluster.address(first)).local().level()).isEqualTo(Level.FIRST);
-      assertThatThrownBy(() -> client.verifyAt(cluster.address(first), 0))
+      assertThatThrownBy(
+              () ->
+                  AdminCall.ask(
+                      cluster.data(first).resolve("admin"),
+                      AdminRpcs.BACKUP,
+                      Empty.MESSAGE,
+                      Duration.ofSeconds(30)))
           .hasMessageContaining("at feature level 0");
       assertThat(cluster.get(first, "/readyz")).contains("majority");
 

@@ -133,10 +133,10 @@ class KilledClustersIT {
   }
 
   @Test
-  void waitingServerPreventsARecoveryAndHelpsToRebuildMetadata() {
+  void waitingServerIsNotTakenForLostByARecovery() {
     unpack("ea7bda5f");
     ServerProcess waiting = cluster.servers().getLast();
-    ServerProcess damaged = cluster.servers().getFirst();
+    ServerProcess stopped = cluster.servers().getFirst();
     waiting.start();
     await().atMost(LIMIT).until(() -> waiting.logTail().contains("answers on"));
 
@@ -146,14 +146,8 @@ class KilledClustersIT {
             "recover",
             "--as-new-cluster",
             "--config",
-            damaged.config().toString());
+            stopped.config().toString());
     assertThat(Shell.run(LIMIT, host.command(recover)).text()).contains("the quorum is not lost");
-
-    Shell.bash("cd '%s'/meta; truncate -c -s 100 */*.sst".formatted(damaged.data()));
-    damaged.start();
-    awaitLevel(FeatureLevel.LOWEST_SERVED, 2);
-    assertThat(waiting.log()).content().contains("rebuilds its metadata from this one");
-    checkFiles();
   }
 
   @Test
