@@ -62,7 +62,6 @@ class TreeRemovalTest {
         };
 
     try (TestClient remover = new TestClient(cluster)) {
-      remover.takeLeases(_ -> {});
       empty(remover, InodeId.ROOT);
     }
 

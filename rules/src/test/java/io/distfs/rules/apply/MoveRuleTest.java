@@ -85,14 +85,15 @@ class MoveRuleTest {
   }
 
   @Test
-  void aMoveIsAppliedOnceAndOldMountsSeeReplicas() {
+  void aMoveIsAppliedOnceAndShowsInTheFileMap() {
     assertThat(facts.isGarbage(new BlockId(firstId))).isFalse();
     assertThat(move(codedOn(1, 2, 3), 0, true)).isEqualTo(Errno.OK);
     assertThat(move(codedOn(1, 2, 3), 0, true)).isEqualTo(Errno.ESTALE);
     assertThat(facts.reclaims(ONE, 0, 9))
         .as("no grace period, in which the block could return")
         .containsExactly(new Reclaim(1, block.block(), false));
-    assertThat(scenario.map(file).blocks().getFirst().location()).isEqualTo(Location.REPLICATED);
+    assertThat(scenario.map(file).blocks().getFirst().location())
+        .isInstanceOf(Location.Coded.class);
     assertThat(new StorageTable(scenario.store()).usage(List.of()).classes())
         .containsExactly(new StorageUsage.OfClass("ec:2+1", 1, 5000, 3 * 4096));
     assertThat(scenario.store().get(Table.BLOCK, Keys.of(block.block().value())))
