@@ -17,8 +17,8 @@ import io.distfs.shared.wire.WireCodec;
  * @param needsCommit whether the snapshot must have an entry that is committed after this request,
  *     without that server; see {@link Reseeding}
  */
-record OfferRequest(ServerId server, boolean needsCommit) {
-  static final Rpc<OfferRequest, Long> RPC =
+public record OfferRequest(ServerId server, boolean needsCommit) {
+  public static final Rpc<OfferRequest, Long> RPC =
       new Rpc<>(
           MessageKind.OFFER_SNAPSHOT,
           WireCodec.of("snapshot request", OfferRequest::describe),

@@ -2,11 +2,13 @@ package io.distfs.server.upgrade;
 
 import io.distfs.server.metadata.SystemCommands;
 import io.distfs.server.raft.RaftEngine;
+import io.distfs.server.rebuild.OfferRequest;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.FeatureLevel;
 import io.distfs.shared.message.Introduction;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.route.Routes;
+import io.distfs.shared.transport.ClusterRpcs;
 import io.distfs.shared.transport.Greeting;
 import io.distfs.shared.transport.Identity;
 import io.distfs.shared.transport.MessageKind;
@@ -47,7 +49,7 @@ public final class CatchUp implements PeerRpc.Company {
    * A peer that rebuilds its metadata needs these, and {@code recover} must see that this one runs.
    */
   private static final Set<MessageKind> ALWAYS_SERVED =
-      Set.of(MessageKind.CLUSTER, MessageKind.OFFER_SNAPSHOT, MessageKind.RAFT);
+      Set.of(ClusterRpcs.CLUSTER.kind(), OfferRequest.RPC.kind(), MessageKind.RAFT);
 
   private final IntSupplier stateLevel;
   private final Set<ServerId> oldPeers = new ConcurrentSkipListSet<>();
