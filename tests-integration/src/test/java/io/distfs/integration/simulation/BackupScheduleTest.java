@@ -188,9 +188,11 @@ class BackupScheduleTest {
 
   /** At some point of a backup or the pruning after it. */
   private static void killLeaderAtWork(StoreRig rig) {
-    Cluster.awaitTrue(
-        () -> new BackupTable(rig.cluster.witness.rows()).holder(ClassChanges.STORE) != null,
-        "a backup");
+    // The growing pauses of awaitTrue would miss a backup, which holds the lock for a quarter of a
+    // second.
+    while (new BackupTable(rig.cluster.witness.rows()).holder(ClassChanges.STORE) == null) {
+      Cluster.sleep(Duration.ofMillis(20));
+    }
     Cluster.sleep(Duration.ofMillis(Scheduler.current().random().nextInt(1200)));
     SimulatedServer leader = Cluster.await(rig.cluster::leader, "a leader");
     leader.kill();
