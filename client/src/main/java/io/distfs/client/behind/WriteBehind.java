@@ -42,15 +42,19 @@ import org.jspecify.annotations.Nullable;
  *   a change that is certain, under write leases --> dirty queue --> servers
  *   any other change: behind all these, and waited for ----------------^
  * </pre>
+ *
+ * <p>A client that writes behind only until close queues content, and the changes of {@link
+ * PendingOpens}. Its close(2) waits for those, and every other change is synchronous.
  */
 public final class WriteBehind {
   private final MetadataClient metadata;
   private final WriteLeases leases;
   private final ClientClock clock;
-  private final boolean wanted;
+  private final Settings settings;
   private final Owner owner;
   private final Pace pace;
   private final LossLedger ledger;
+  private final PendingOpens opens;
   private final AtomicLong queuedBytes = new AtomicLong();
   private final Lock lock;
 
@@ -58,6 +62,14 @@ public final class WriteBehind {
   private @Nullable Gathering gathering;
 
   private volatile @Nullable DirtyQueue lastUsed;
+
+  /**
+   * What is written behind. With neither, every change but a write waits for the servers.
+   *
+   * @param all every change that can be predicted
+   * @param untilClose at least those that a later close(2) waits for
+   */
+  public record Settings(boolean all, boolean untilClose) {}
 
   /** The rest of the client. */
   public interface Owner {
@@ -76,17 +88,18 @@ public final class WriteBehind {
     void flushSoon();
   }
 
-  /**
-   * Nothing is dirty yet.
-   *
-   * @param wanted false if every change but a write is to wait for the servers
-   */
+  /** Nothing is dirty yet. */
   public WriteBehind(
-      MetadataClient metadata, WriteLeases leases, ClientClock clock, boolean wanted, Owner owner) {
+      MetadataClient metadata,
+      WriteLeases leases,
+      ClientClock clock,
+      Settings settings,
+      Owner owner) {
     this.metadata = metadata;
     this.leases = leases;
     this.clock = clock;
-    this.wanted = wanted;
+    this.settings = settings;
+    this.opens = new PendingOpens(leases);
     this.owner = owner;
     this.pace = new Pace(clock);
     this.ledger = new LossLedger(metadata.journal());
@@ -105,7 +118,12 @@ public final class WriteBehind {
 
   /** Whether changes go ahead at all on this client. */
   public boolean isUsed() {
-    return wanted && leases.areRequired();
+    return (settings.all() || settings.untilClose()) && leases.areRequired();
+  }
+
+  /** Whether close(2) and changes of names return before their commit too. */
+  public boolean coversAll() {
+    return settings.all() && leases.areRequired();
   }
 
   /** Whether they do now. */
@@ -126,7 +144,7 @@ public final class WriteBehind {
 
   /** Returns when something more may be acknowledged. ETIMEDOUT. */
   public void awaitRoom() {
-    DirtyQueue queue = wanted ? queue() : null;
+    DirtyQueue queue = isUsed() ? queue() : null;
     if (queue == null) {
       return;
     }
@@ -151,6 +169,35 @@ public final class WriteBehind {
    *     know of it, briefly; null if the servers have to be asked
    */
   public <T> @Nullable T ahead(Supplier<@Nullable T> judge) {
+    return coversAll() ? aheadOfClose(judge) : null;
+  }
+
+  /** As {@link #ahead(Supplier)} for a change of the attributes or the size of an inode. */
+  public <T> @Nullable T ahead(InodeId inode, Supplier<@Nullable T> judge) {
+    // Checked again under the lock: a close that has begun meanwhile would not wait for the change.
+    return takesAttributes(inode)
+        ? aheadOfClose(() -> takesAttributes(inode) ? judge.get() : null)
+        : null;
+  }
+
+  private boolean takesAttributes(InodeId inode) {
+    return coversAll() || atomically(() -> opens.contains(inode));
+  }
+
+  /** An open for writing has created or truncated a file. */
+  public void opened(InodeId file) {
+    if (!coversAll()) {
+      runAtomically(() -> opens.add(file));
+    }
+  }
+
+  /** A close(2) is about to wait for the changes of a file. */
+  public void closing(InodeId file) {
+    runAtomically(() -> opens.remove(file));
+  }
+
+  /** As {@link #ahead(Supplier)} for the change that an open for writing makes. */
+  public <T> @Nullable T aheadOfClose(Supplier<@Nullable T> judge) {
     if (!isOn()) {
       return null;
     }
@@ -411,6 +458,7 @@ public final class WriteBehind {
       try {
         queuedBytes.addAndGet(-Foreseen.wireBytes(bytes()));
         leases.settled(inodes, names);
+        inodes.forEach(opens::remove);
         owner.ended(change, outcome);
       } finally {
         lock.unlock();

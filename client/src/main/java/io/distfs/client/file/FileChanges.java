@@ -1,5 +1,6 @@
 package io.distfs.client.file;
 
+import io.distfs.client.behind.WriteBehind;
 import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.Deadline;
 import io.distfs.client.content.LateReservations;
@@ -21,6 +22,7 @@ import io.distfs.shared.message.Result;
 import java.util.List;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,7 +73,7 @@ final class FileChanges {
   Attributes setThroughDescriptor(
       OpenInode file, AttributeChange change, Credentials credentials, Runnable check) {
     admit(new Mutation.SetAttributes(file.inode(), change, credentials));
-    return inOrder(file, change, credentials, check);
+    return inOrder(file, change, credentials, check, false);
   }
 
   /**
@@ -90,7 +92,14 @@ final class FileChanges {
       file.awaitReservations(); // what was left for later comes before this
       return send(inode, file, change, credentials, FileChanges::always);
     }
-    return inOrder(file, change, credentials, FileChanges::always);
+    return inOrder(file, change, credentials, FileChanges::always, false);
+  }
+
+  /** As {@link #setAttributes} for O_TRUNC in an open for writing. */
+  Attributes truncateForWriting(OpenInode file, AttributeChange change, Credentials credentials) {
+    Attributes after = inOrder(file, change, credentials, FileChanges::always, true);
+    parts.behind().opened(file.inode());
+    return after;
   }
 
   /**
@@ -99,7 +108,11 @@ final class FileChanges {
    * @param check throws if it must not be made any more, once its turn has come
    */
   private Attributes inOrder(
-      OpenInode file, AttributeChange change, Credentials credentials, Runnable check) {
+      OpenInode file,
+      AttributeChange change,
+      Credentials credentials,
+      Runnable check,
+      boolean opensForWriting) {
     Lock alone = acquire(file.order().writeLock());
     try {
       // What is cut need not be written, if it is certain to be cut. In an outage it is not.
@@ -107,7 +120,7 @@ final class FileChanges {
       long discarded = size == null ? 0 : file.content().discardFrom(size);
       file.emptyBuffer();
       try {
-        Attributes told = cutAhead(file, change, credentials, check);
+        Attributes told = cutAhead(file, change, credentials, check, opensForWriting);
         return told != null ? told : send(file.inode(), file, change, credentials, check);
       } catch (FsException e) {
         if (discarded > 0) {
@@ -121,17 +134,27 @@ final class FileChanges {
   }
 
   private @Nullable Attributes cutAhead(
-      OpenInode file, AttributeChange change, Credentials who, Runnable check) {
+      OpenInode file,
+      AttributeChange change,
+      Credentials who,
+      Runnable check,
+      boolean opensForWriting) {
     Long size = change.size();
     if (size == null) {
       return null;
     }
-    fetchMap(file, size);
+    WriteBehind behind = parts.behind();
+    if (opensForWriting || behind.coversAll()) {
+      fetchMap(file, size);
+    }
     boolean freesBlocks = !file.isSmall() && size < file.content().size();
     check.run();
     var wish = new Mutation.SetAttributes(file.inode(), change, who);
+    Supplier<@Nullable Attributes> resize = () -> ahead.resize(file.content(), wish, size);
     Attributes told =
-        parts.behind().<Attributes>ahead(() -> ahead.resize(file.content(), wish, size));
+        opensForWriting
+            ? behind.<Attributes>aheadOfClose(resize)
+            : behind.<Attributes>ahead(file.inode(), resize);
     if (told != null && size == 0) {
       file.empty(told);
     }

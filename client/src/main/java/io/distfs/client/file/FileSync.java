@@ -127,9 +127,21 @@ public final class FileSync {
   /**
    * close(2): what failed is told, and to the next fsync(2) as well. With write-behind it waits
    * only where that is the last chance to tell of a full disk, or to keep a small file in order.
+   * Without, it waits for the commit.
    */
   public void flush(OpenDescriptor descriptor) {
     OpenInode file = descriptor.file();
+    if (behind.coversAll()) {
+      orderAtClose(file);
+    } else {
+      behind.closing(file.inode());
+      file.flush();
+      parts.metadata().awaitLossHandled();
+    }
+    descriptor.errors().reportToClose();
+  }
+
+  private void orderAtClose(OpenInode file) {
     // Pages written back without a write lease stay invisible to others until they are committed.
     boolean isVisible = behind.leases().has(file.inode()) || !file.isBuffered();
     // It is on only while each sign of life is answered with room for more than a write buffer.
@@ -144,7 +156,6 @@ public final class FileSync {
     } else {
       file.emptyBuffer();
     }
-    descriptor.errors().reportToClose();
   }
 
   /** Whether an inode has buffered data that is not yet ordered among the changes. */

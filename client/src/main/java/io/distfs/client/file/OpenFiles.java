@@ -94,15 +94,20 @@ public final class OpenFiles {
   /**
    * Opens a file and truncates it, with one command to the server.
    *
+   * @param writes whether a close(2) follows that can wait for the commit
    * @param prepare runs once closed files are ordered
    */
-  public OpenDescriptor openTruncated(InodeId inode, Credentials credentials, Runnable prepare) {
+  public OpenDescriptor openTruncated(
+      InodeId inode, boolean writes, Credentials credentials, Runnable prepare) {
     AttributeChange empty = AttributeChange.ofSize(0);
     changes.admit(new Mutation.SetAttributes(inode, empty.requiringName(), credentials), prepare);
     OpenInode file = inodes.acquire(inode);
     try {
       AttributeChange change = byName(file, empty);
-      Attributes attributes = changes.setAttributes(inode, file, change, credentials);
+      Attributes attributes =
+          writes
+              ? changes.truncateForWriting(file, change, credentials)
+              : changes.setAttributes(inode, file, change, credentials);
       return described(file, attributes);
     } catch (RuntimeException | Error e) {
       letGo(inode);

@@ -60,7 +60,7 @@ public final class AttributeChanges {
 
   /** setxattr, removexattr. */
   public void xattr(InodeId inode, Mutation mutation) {
-    if (mutator.tryWriteBehind(mutation, () -> {}) == null) {
+    if (mutator.tryWriteBehind(inode, mutation, () -> {}) == null) {
       files
           .sync()
           .emptyBuffers(List.of(inode)); // bytes that came later would take a capability away
@@ -72,8 +72,9 @@ public final class AttributeChanges {
   public Attributes setAttributes(InodeId inode, AttributeChange change, Credentials credentials) {
     Effect predicted =
         mutator.tryWriteBehind(
+            inode,
             new Mutation.SetAttributes(inode, change, credentials),
-            () -> claimer.beforeUpdate(inode));
+            () -> claimer.beforeAttributes(inode));
     if (predicted != null) {
       return files.io().merged(predicted.subject());
     }

@@ -81,7 +81,8 @@ final class Claimer implements ClaimWalk.Owner {
 
   /** A directory entry is about to be removed or renamed. ETIMEDOUT. */
   void beforeRemoval(InodeId parent, FileName name) {
-    Attributes victim = behind.isOn() ? resolver.cache().target(parent, name) : null;
+    Attributes victim =
+        behind.coversAll() && behind.isOn() ? resolver.cache().target(parent, name) : null;
     if (victim == null || SnapshotIds.isVirtual(victim.inode())) {
       return;
     }
@@ -144,6 +145,13 @@ final class Claimer implements ClaimWalk.Owner {
   @Override
   public boolean isWalked(InodeId directory) {
     return predict(_ -> removals.isWalked(directory));
+  }
+
+  /** As {@link #beforeUpdate}, unless changes of attributes are synchronous with any lease. */
+  void beforeAttributes(InodeId inode) {
+    if (behind.coversAll()) {
+      beforeUpdate(inode);
+    }
   }
 
   /** The content or attributes of an inode are about to change. ETIMEDOUT. */

@@ -96,6 +96,19 @@ final class Mutator {
    */
   Effect create(
       Function<InodeId, Mutation> withId, Consumer<InodeId> onAssigned, Runnable prepare) {
+    return create(withId, onAssigned, prepare, false);
+  }
+
+  /**
+   * As {@link #create(Function, Consumer, Runnable)}.
+   *
+   * @param opensForWriting whether a close(2) follows that can wait for the commit
+   */
+  Effect create(
+      Function<InodeId, Mutation> withId,
+      Consumer<InodeId> onAssigned,
+      Runnable prepare,
+      boolean opensForWriting) {
     Mutation template = withId.apply(UNASSIGNED);
     CloseOrder _ = admit(template);
     prepare.run();
@@ -104,17 +117,21 @@ final class Mutator {
           onAssigned.accept(inode);
           return withId.apply(inode);
         };
-    Effect predicted = behind.<Effect>ahead(() -> queueCreation(template, assign));
+    Supplier<@Nullable Effect> queue = () -> queueCreation(template, assign);
+    Effect predicted =
+        opensForWriting ? behind.<Effect>aheadOfClose(queue) : behind.<Effect>ahead(queue);
     return predicted != null
         ? predicted
         : commit(template, () -> metadata.make(assign, () -> checkFence(template)));
   }
 
-  /** Writes a change behind; null, with nothing changed, if it has to be synchronous. */
-  @Nullable Effect tryWriteBehind(Mutation mutation, Runnable prepare) {
+  /**
+   * Writes a change of attributes behind; null, with nothing changed, if it has to be synchronous.
+   */
+  @Nullable Effect tryWriteBehind(InodeId inode, Mutation mutation, Runnable prepare) {
     CloseOrder _ = admit(mutation);
     prepare.run();
-    return behind.<Effect>ahead(() -> queueChange(mutation));
+    return behind.<Effect>ahead(inode, () -> queueChange(mutation));
   }
 
   /** Makes a change synchronously. */
@@ -134,7 +151,10 @@ final class Mutator {
 
   private @Nullable InodeId fileMovedToFreeName(Mutation.Rename rename) {
     Attributes moved = cache.target(rename.parent(), rename.name());
-    if (!behind.isOn() || moved == null || moved.type() == FileType.DIRECTORY) {
+    if (!behind.coversAll()
+        || !behind.isOn()
+        || moved == null
+        || moved.type() == FileType.DIRECTORY) {
       return null;
     }
     // If a dirty change has vacated the name, a file is being replaced in two steps, as by mv -b.

@@ -16,6 +16,7 @@ import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.fs.NewMode;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.libc.OpenFlags;
 import io.distfs.shared.message.LeasedKeepAlive;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.wire.WireLimits;
@@ -90,7 +91,9 @@ public final class NodeChanges {
    * The file is registered as open before the server hears of it, see {@link OpenFiles#reserve}.
    */
   public Created create(
-      InodeId parent, FileName name, NewMode mode, boolean exclusive, Credentials credentials) {
+      InodeId parent, FileName name, NewMode mode, int openFlags, Credentials credentials) {
+    boolean exclusive = OpenFlags.has(openFlags, OpenFlags.O_EXCL);
+    boolean writes = !OpenFlags.isReadOnly(openFlags);
     int typed = FileType.REGULAR.modeBits() | (mode.mode() & ~FileType.MASK);
     Reservation reservation = new Reservation();
     Function<InodeId, Mutation> make =
@@ -106,9 +109,11 @@ public final class NodeChanges {
                 exclusive,
                 mode.umask());
     try {
-      Effect effect = mutator.create(make, reservation::assign, () -> prefetchDefaultAcl(parent));
+      Effect effect =
+          mutator.create(make, reservation::assign, () -> prefetchDefaultAcl(parent), writes);
       Attributes file = effect.subject();
       if (effect.creates()) {
+        behind.opened(file.inode());
         return new Created(file, files.opens().made(file, parent));
       }
       reservation.end();
@@ -181,7 +186,7 @@ public final class NodeChanges {
     if (!files.sync().hasWritten()) {
       return;
     }
-    if (behind.isUsed()) {
+    if (behind.coversAll()) {
       Attributes moved = resolver.lookup(rename.parent(), rename.name());
       if (moved.type() == FileType.DIRECTORY || (rename.flags() & Mutation.Rename.EXCHANGE) != 0) {
         files.sync().emptyBuffers(); // which files lie below is not known
@@ -264,6 +269,7 @@ public final class NodeChanges {
   private void refreshDirectories(Mutation.Rename rename) {
     Attributes moved = resolver.cache().target(rename.parent(), rename.name());
     if (moved != null
+        && behind.coversAll()
         && behind.isOn()
         && (rename.flags() & ~Mutation.Rename.NO_REPLACE) == 0
         && behind.leases().mayTakeName(moved.inode())
@@ -299,7 +305,7 @@ public final class NodeChanges {
   }
 
   private void flushBeforeLink(InodeId inode) {
-    if (behind.isUsed()) {
+    if (behind.coversAll()) {
       files.sync().emptyBuffers(List.of(inode)); // as before a rename
     }
   }

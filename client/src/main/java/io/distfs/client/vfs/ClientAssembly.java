@@ -103,7 +103,8 @@ final class ClientAssembly {
             new MetadataClient.Settings(
                 outside.seeds(), deadline, settings.name(), settings.soft()),
             late);
-    WriteBehind behind = new WriteBehind(metadata, writes, clock, settings.writeBehind(), late);
+    var wanted = new WriteBehind.Settings(settings.writeBehind(), settings.writeBehindUntilClose());
+    WriteBehind behind = new WriteBehind(metadata, writes, clock, wanted, late);
     leased.pushUpToBy(file -> metadata.uplink().demand().until(behind.push(file)));
     BlockClient blocks =
         new BlockClient(

@@ -33,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  *     in order
  * @param soft whether a change of names or attributes that was sent fails at the deadline too,
  *     though it may still be applied
+ * @param writeBehindUntilClose without {@code writeBehind}: whether an open for writing may still
+ *     leave its creation or truncation of the file to the commit that its close waits for
  */
 @Supported
 public record ClientSettings(
@@ -50,7 +52,8 @@ public record ClientSettings(
     @Nullable Machine machine,
     boolean writeBehind,
     List<Path> rescueDirectories,
-    boolean soft) {
+    boolean soft,
+    boolean writeBehindUntilClose) {
   /** 30 s. */
   public static final Duration OPERATION_DEADLINE_DEFAULT = Duration.ofSeconds(30);
 
@@ -111,6 +114,7 @@ public record ClientSettings(
         machine,
         writeBehind,
         rescueDirectories,
+        false,
         false);
   }
 
@@ -216,7 +220,8 @@ public record ClientSettings(
         machine,
         writeBehind,
         rescueDirectories,
-        soft);
+        soft,
+        writeBehindUntilClose);
   }
 
   /** The same, for servers on other machines too. */
@@ -236,7 +241,8 @@ public record ClientSettings(
         known,
         writeBehind,
         rescueDirectories,
-        soft);
+        soft,
+        writeBehindUntilClose);
   }
 
   /** The same, where small changes wait for the servers or do not. */
@@ -256,7 +262,8 @@ public record ClientSettings(
         machine,
         behind,
         rescueDirectories,
-        soft);
+        soft,
+        writeBehindUntilClose);
   }
 
   /** The same with other rescue directories. */
@@ -276,7 +283,8 @@ public record ClientSettings(
         machine,
         writeBehind,
         directories,
-        soft);
+        soft,
+        writeBehindUntilClose);
   }
 
   /** The same, where changes that were sent time out or do not. */
@@ -296,6 +304,28 @@ public record ClientSettings(
         machine,
         writeBehind,
         rescueDirectories,
-        timesOut);
+        timesOut,
+        writeBehindUntilClose);
+  }
+
+  /** The same, where an open for writing leaves its commit to the close or does not. */
+  public ClientSettings withWriteBehindUntilClose(boolean untilClose) {
+    return new ClientSettings(
+        servers,
+        name,
+        operationDeadline,
+        cacheTimeout,
+        blockCacheBytes,
+        writeBufferBytes,
+        readaheadBytesMax,
+        writebackAge,
+        accessTimes,
+        localReads,
+        serverUser,
+        machine,
+        writeBehind,
+        rescueDirectories,
+        soft,
+        untilClose);
   }
 }

@@ -50,8 +50,7 @@ final class FileOpener {
   /** As {@link Vfs#create}. */
   OpenHandle create(
       InodeId parent, FileName name, NewMode mode, int openFlags, Credentials credentials) {
-    boolean exclusive = OpenFlags.has(openFlags, OpenFlags.O_EXCL);
-    NodeChanges.Created created = changes.create(parent, name, mode, exclusive, credentials);
+    NodeChanges.Created created = changes.create(parent, name, mode, openFlags, credentials);
     OpenDescriptor descriptor = created.descriptor();
     if (descriptor != null) {
       return opened(descriptor, openFlags);
@@ -79,7 +78,7 @@ final class FileOpener {
     requirePermitted(inode, openFlags);
     try {
       if (OpenFlags.has(openFlags, OpenFlags.O_TRUNC)) {
-        return opened(opens.openTruncated(inode, credentials, beforeWriting), openFlags);
+        return opened(opens.openTruncated(inode, writes, credentials, beforeWriting), openFlags);
       }
       if (writes) {
         beforeWriting.run();

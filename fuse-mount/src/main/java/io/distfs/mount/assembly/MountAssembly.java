@@ -388,6 +388,7 @@ public final class MountAssembly {
             config.get(MountKeys.LOCAL_READS),
             config.get(MountKeys.SERVER_USER))
         .withWriteBehind(!waits && config.get(MountKeys.WRITE_BEHIND))
+        .withWriteBehindUntilClose(!waits)
         .withSoft(settings.options().soft())
         .withRescueDirectories(RescueDirectories.of(rescue, point, Unmounter.isRoot()));
   }

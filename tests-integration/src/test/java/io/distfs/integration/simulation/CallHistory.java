@@ -3,6 +3,7 @@ package io.distfs.integration.simulation;
 import io.distfs.integration.history.Call;
 import io.distfs.integration.history.History;
 import io.distfs.integration.history.Operation;
+import io.distfs.integration.simulation.SimulatedMount.Daemon;
 import io.distfs.integration.simulation.Violation.Invariant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -102,6 +103,20 @@ final class CallHistory {
     Entry entry = begin(doubts, client, operations);
     try {
       entry.end(call.get());
+    } finally {
+      entry.returned();
+    }
+  }
+
+  /** As {@link #record} for a change that leaves no file open. */
+  void recordChange(Daemon daemon, int client, Operation operation, Supplier<String> call) {
+    Entry entry = begin(daemon.doubts, client, List.of(operation));
+    try {
+      String answer = call.get();
+      entry.end(List.of(answer));
+      if (answer.equals(Operation.DONE)) {
+        daemon.changed(entry.begunNanos, entry.endedNanos);
+      }
     } finally {
       entry.returned();
     }

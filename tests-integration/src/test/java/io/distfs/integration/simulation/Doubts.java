@@ -1,7 +1,9 @@
 package io.distfs.integration.simulation;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * When one run of a mount may have lost acknowledged changes, and when it has fsynced. A change is
@@ -10,6 +12,7 @@ import java.util.List;
 final class Doubts {
   private final List<Span> losses = new ArrayList<>();
   private final List<Span> syncs = new ArrayList<>();
+  private final Set<Span> commits = new HashSet<>();
   private final List<Miss> misses = new ArrayList<>();
 
   private record Span(long fromNanos, long toNanos) {}
@@ -23,6 +26,11 @@ final class Doubts {
 
   void synced(long begunNanos, long endedNanos) {
     syncs.add(new Span(begunNanos, endedNanos));
+  }
+
+  /** The call of exactly this span has waited for its commit, and is never in doubt. */
+  void committed(long begunNanos, long endedNanos) {
+    commits.add(new Span(begunNanos, endedNanos));
   }
 
   /** Whether no fsync has succeeded since the last loss. */
@@ -59,13 +67,15 @@ final class Doubts {
 
   /** Whether what a call has changed or seen may have been taken back. */
   boolean covers(long begunNanos, long endedNanos) {
-    return losses.stream()
-        .anyMatch(
-            loss ->
-                syncs.stream()
-                    .noneMatch(
-                        sync ->
-                            (endedNanos < sync.fromNanos && sync.toNanos < loss.fromNanos)
-                                || (loss.toNanos < sync.fromNanos && sync.toNanos < begunNanos)));
+    return !commits.contains(new Span(begunNanos, endedNanos))
+        && losses.stream()
+            .anyMatch(
+                loss ->
+                    syncs.stream()
+                        .noneMatch(
+                            sync ->
+                                (endedNanos < sync.fromNanos && sync.toNanos < loss.fromNanos)
+                                    || (loss.toNanos < sync.fromNanos
+                                        && sync.toNanos < begunNanos)));
   }
 }

@@ -312,6 +312,11 @@ record InjectedBug(String name, List<SourceEdit> edits, Supplier<ServerParts> pa
                 new SourceEdit(
                     "client", "client/namespace/MetadataCache", "all.sentNanos()", "sentNanos"))),
         inSource(
+            "A_CLOSE_DOES_NOT_WAIT_FOR_ITS_COMMIT",
+            List.of(
+                new SourceEdit(
+                    "client", "client/file/FileSync", "behind.coversAll()", "behind.isUsed()"))),
+        inSource(
             "A_CLAIM_IGNORES_READERS",
             List.of(
                 new SourceEdit(

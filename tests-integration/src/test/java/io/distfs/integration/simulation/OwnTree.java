@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -75,7 +76,9 @@ final class OwnTree {
             .change(
                 List.of(parent), () -> vfs.makeNode(parent, FileName.of(name), DIRECTORY, 0, ROOT))
             .inode();
-    this.model = new TreeModel(owner.doubts, begun, simulator.read());
+    long ended = simulator.read();
+    owner.changed(begun, ended);
+    this.model = new TreeModel(owner.doubts, begun, ended);
   }
 
   /** A call that has failed has never left it. */
@@ -133,8 +136,17 @@ final class OwnTree {
     isInCall = false;
   }
 
-  /** A call that overlaps a loss may have reached the next session, out of order. */
+  /** A call that leaves no file open. */
   private void call(Set<String> files, Runnable call, Consumer<SortedMap<String, byte[]>> effect) {
+    call(files, call, effect, owner::changed);
+  }
+
+  /** A call that overlaps a loss may have reached the next session, out of order. */
+  private void call(
+      Set<String> files,
+      Runnable call,
+      Consumer<SortedMap<String, byte[]>> effect,
+      BiConsumer<Long, Long> onSuccess) {
     long begun = simulator.read();
     model.begin(files);
     call.run();
@@ -142,7 +154,9 @@ final class OwnTree {
     if (owner.doubts.count() != doubtsAtStart) {
       throw new SharedFiles.Abandoned();
     }
-    model.end(begun, simulator.read(), effect);
+    long ended = simulator.read();
+    onSuccess.accept(begun, ended);
+    model.end(begun, ended, effect);
     RunLog.note(() -> name + " is " + TreeModel.describe(model.files()));
   }
 
@@ -204,7 +218,8 @@ final class OwnTree {
                     Set.of(file),
                     () -> kernel.write(open, offset, data),
                     files ->
-                        files.computeIfPresent(file, (_, old) -> overwritten(old, offset, data)));
+                        files.computeIfPresent(file, (_, old) -> overwritten(old, offset, data)),
+                    (_, _) -> {});
                 syncData(file, open);
               }
               return true;

@@ -168,17 +168,19 @@ final class SharedFiles {
     }
 
     private void change(Operation operation, Runnable call) {
-      record(
-          List.of(operation),
+      history.recordChange(
+          daemon,
+          number,
+          operation,
           () -> {
             try {
               call.run();
-              return List.of(Operation.DONE);
+              return Operation.DONE;
             } catch (FsException e) {
               if (e.errno() != Errno.ENOENT && e.errno() != Errno.EEXIST) {
                 throw e;
               }
-              return List.of(e.errno().name());
+              return e.errno().name();
             }
           });
     }

@@ -36,6 +36,10 @@ class SharingCountsTest {
     private final List<MessageKind> requests = new ArrayList<>();
 
     Pair(SimulatedNetwork network) {
+      this(network, CrowdMember.Type.MOUNT);
+    }
+
+    Pair(SimulatedNetwork network, CrowdMember.Type type) {
       Cluster cluster =
           new Cluster(
               network.simulator,
@@ -44,8 +48,8 @@ class SharingCountsTest {
               new Coverage(false),
               () -> ServerParts.USUAL);
       cluster.startServers();
-      first = observed(new CrowdMember(cluster, 0, CrowdMember.Type.MOUNT));
-      second = observed(new CrowdMember(cluster, 1, CrowdMember.Type.MOUNT));
+      first = observed(new CrowdMember(cluster, 0, type));
+      second = observed(new CrowdMember(cluster, 1, type));
       settle();
     }
 
@@ -194,6 +198,27 @@ class SharingCountsTest {
     assertThat(pair.recallRounds()).isZero();
     assertThat(pair.commits()).isEqualTo(2 * TURNS);
     assertThat(pair.queries()).isLessThanOrEqualTo(2 * TURNS);
+  }
+
+  @Test
+  void withoutWriteBehindAFileCostsOneCommit(SimulatedNetwork network) {
+    Pair pair = new Pair(network, CrowdMember.Type.WITHOUT_WRITE_BEHIND);
+    pair.first.run(vfs -> new SimulatedKernel(vfs, Duration.ZERO).list(InodeId.ROOT));
+
+    pair.repeat(n -> create(pair.first, "f" + n, n, 3));
+
+    assertThat(pair.commits()).isEqualTo(TURNS);
+    assertThat(pair.queries()).isZero();
+  }
+
+  @Test
+  void withoutWriteBehindCreatesInTurnCostTwoCommitsAndNoRecall(SimulatedNetwork network) {
+    Pair pair = new Pair(network, CrowdMember.Type.WITHOUT_WRITE_BEHIND);
+
+    pair.repeat(n -> create(n % 2 == 0 ? pair.first : pair.second, "f" + n, n, 1));
+
+    assertThat(pair.commits()).isEqualTo(2 * TURNS);
+    assertThat(pair.recallRounds()).isZero();
   }
 
   @Test

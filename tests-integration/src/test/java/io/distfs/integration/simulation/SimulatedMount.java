@@ -26,12 +26,16 @@ final class SimulatedMount {
   /** For what the close has set off in other threads. */
   private static final Duration EXIT = Duration.ofMillis(10);
 
+  /** If this mount does not write behind, it does not until close either, as with dirsync. */
+  private static final int DIRSYNC_INDEX = 2;
+
   final Host host;
   final List<Daemon> daemons = new ArrayList<>();
   final List<Daemon> killed = new ArrayList<>();
   private final Cluster cluster;
   private final Duration skew;
   private final boolean writesBehind;
+  private final boolean createsSynchronously;
   private final Consumer<Daemon> onMounted;
   private SimulatedProcess process;
   private @Nullable Daemon daemon;
@@ -109,6 +113,13 @@ final class SimulatedMount {
       lookedNanos = began;
     }
 
+    /** A close, or a change of names or attributes, has succeeded in exactly this span. */
+    void changed(long begunNanos, long endedNanos) {
+      if (!writesBehind) {
+        doubts.committed(begunNanos, endedNanos);
+      }
+    }
+
     /** An fsync covers all earlier changes of the mount. */
     void sync(Runnable fsync) {
       long began = cluster.simulator.now();
@@ -129,6 +140,7 @@ final class SimulatedMount {
     }
     this.skew = cluster.drawSkew();
     this.writesBehind = (cluster.scenario.get(Knob.SYNCHRONOUS) >> index & 1) == 0;
+    this.createsSynchronously = !writesBehind && index == DIRSYNC_INDEX;
     this.process = new SimulatedProcess(cluster.simulator, host.name, skew);
   }
 
@@ -157,9 +169,10 @@ final class SimulatedMount {
   /** With a new transport, since a client that fails to connect closes its own. */
   private Daemon start() {
     var rpc = new SimulatedRpc(cluster.network, host, Identity.client());
-    return new Daemon(
-        TimedOutChanges.watch(cluster, process.toString(), connect(cluster, rpc, writesBehind)),
-        rpc);
+    ClientSettings settings =
+        settings(cluster, writesBehind).withWriteBehindUntilClose(!createsSynchronously);
+    Vfs vfs = DistfsClient.connectOver(rpc, settings).vfs();
+    return new Daemon(TimedOutChanges.watch(cluster, process.toString(), vfs), rpc);
   }
 
   /** A client in the caller's process. Its buffers are small, so that they fill. */
@@ -170,20 +183,21 @@ final class SimulatedMount {
   static ClientSettings settings(Cluster cluster, boolean writesBehind) {
     String name = Scheduler.current().toString();
     return new ClientSettings(
-        cluster.addresses(),
-        name,
-        ClientSettings.OPERATION_DEADLINE_DEFAULT,
-        ClientSettings.CACHE_TIMEOUT_DEFAULT,
-        CACHE_BYTES,
-        BUFFER_BYTES,
-        ClientSettings.READAHEAD_BYTES_MAX_DEFAULT,
-        ClientSettings.WRITEBACK_AGE_DEFAULT,
-        AccessTimePolicy.DEFAULT,
-        false,
-        ClientSettings.SERVER_USER_DEFAULT,
-        null,
-        writesBehind,
-        List.of(cluster.directory.resolve("rescue")));
+            cluster.addresses(),
+            name,
+            ClientSettings.OPERATION_DEADLINE_DEFAULT,
+            ClientSettings.CACHE_TIMEOUT_DEFAULT,
+            CACHE_BYTES,
+            BUFFER_BYTES,
+            ClientSettings.READAHEAD_BYTES_MAX_DEFAULT,
+            ClientSettings.WRITEBACK_AGE_DEFAULT,
+            AccessTimePolicy.DEFAULT,
+            false,
+            ClientSettings.SERVER_USER_DEFAULT,
+            null,
+            writesBehind,
+            List.of(cluster.directory.resolve("rescue")))
+        .withWriteBehindUntilClose(true);
   }
 
   /** The servers have ended the session of the client with that name. */
