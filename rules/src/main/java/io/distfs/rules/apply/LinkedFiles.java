@@ -3,6 +3,8 @@ package io.distfs.rules.apply;
 import io.distfs.rules.row.DentryCodec;
 import io.distfs.rules.row.Inode;
 import io.distfs.rules.row.Keys;
+import io.distfs.rules.row.Level;
+import io.distfs.rules.row.LinkGroups;
 import io.distfs.rules.row.Links;
 import io.distfs.rules.row.MetaReader;
 import io.distfs.rules.row.Table;
@@ -20,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the files below a directory that have several hard links, with bounded work: by walking a
- * small tree, or else by reading all further links of the filesystem. One search.
+ * small tree, or else by reading all further links of the filesystem. From level 17 the links of a
+ * file in one directory count as one. One search.
  */
 final class LinkedFiles {
   private static final int ENTRIES_MAX = 16_384;
@@ -41,7 +44,15 @@ final class LinkedFiles {
 
   /** Null if there are too many to look at. */
   @Nullable Set<InodeId> find() {
-    return walkTree() || readLinks() ? found : null;
+    if (countsDirectories() && readLinks(Links.FEW, Links.FEW)) {
+      return found; // the tree may be large only because of those links
+    }
+    found.clear();
+    return walkTree() || readLinks(LINKS_MAX, ROWS_MAX) ? found : null;
+  }
+
+  private boolean countsDirectories() {
+    return transition.level() >= Level.SAFE_DEFAULTS;
   }
 
   private boolean walkTree() {
@@ -60,7 +71,7 @@ final class LinkedFiles {
           if (DentryCodec.type(entries.value()) == FileType.DIRECTORY) {
             open.push(child);
           } else if (inode(child).nlink > 1 && inode(child).parentCookie != 0 && found.add(child)) {
-            links += inode(child).nlink - 1; // the caller reads them all
+            links += furtherLinks(inode(child)); // the caller reads them all
             if (links > LINKS_MAX) {
               return false;
             }
@@ -71,19 +82,33 @@ final class LinkedFiles {
     return true;
   }
 
-  private boolean readLinks() {
+  private int furtherLinks(Inode file) {
+    if (!countsDirectories() || file.nlink <= Links.FEW) {
+      return file.nlink - 1;
+    }
+    LinkGroups groups = Links.further(transition.transaction(), file.id);
+    int count = 0;
+    while (count <= LINKS_MAX && groups.next() != null) {
+      count++;
+    }
+    return count;
+  }
+
+  private boolean readLinks(int linksMax, int rowsMax) {
+    LinkGroups rows =
+        countsDirectories()
+            ? LinkGroups.between(transition.transaction(), Keys.FIRST, Keys.END)
+            : LinkGroups.everyRow(transition.transaction());
     int links = 0;
-    try (MetaReader.Cursor rows = transition.transaction().scan(Table.LINK, Keys.FIRST, Keys.END)) {
-      for (int read = 0; rows.next(); read++) {
-        byte[] key = rows.key();
-        boolean isPresent = Links.last(key) == Links.PRESENT;
-        if (read == ROWS_MAX || (isPresent && ++links > LINKS_MAX)) {
-          return false;
-        }
-        InodeId file = new InodeId(Keys.numberAt(key, 0));
-        if (isPresent && (holds(Links.directory(key)) || holds(new InodeId(inode(file).parent)))) {
-          found.add(file);
-        }
+    int read = 0;
+    for (byte[] key; (key = rows.next()) != null; read++) {
+      boolean isPresent = Links.last(key) == Links.PRESENT;
+      if (read == rowsMax || (isPresent && ++links > linksMax)) {
+        return false;
+      }
+      InodeId file = new InodeId(Keys.numberAt(key, 0));
+      if (isPresent && (holds(Links.directory(key)) || holds(new InodeId(inode(file).parent)))) {
+        found.add(file);
       }
     }
     return true;

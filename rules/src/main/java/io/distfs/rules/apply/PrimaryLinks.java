@@ -4,8 +4,8 @@ import io.distfs.rules.row.Dentry;
 import io.distfs.rules.row.HeldCharge;
 import io.distfs.rules.row.Inode;
 import io.distfs.rules.row.Level;
+import io.distfs.rules.row.LinkGroups;
 import io.distfs.rules.row.Links;
-import io.distfs.rules.row.MetaReader;
 import io.distfs.rules.row.Refusal;
 import io.distfs.rules.row.UsageRow;
 import io.distfs.shared.error.Errno;
@@ -31,7 +31,10 @@ final class PrimaryLinks {
   private final Transition transition;
   private final Map<InodeId, Place> places = new HashMap<>();
   private final Map<InodeId, Departure> departures = new HashMap<>();
-  private final Set<InodeId> relinked = new HashSet<>();
+
+  /** For each file, the directories in which it has got or lost a link. */
+  private final Map<InodeId, Set<InodeId>> relinked = new HashMap<>();
+
   private final Set<InodeId> reelected = new HashSet<>();
   private final Set<InodeId> conflicting = new HashSet<>();
 
@@ -39,6 +42,11 @@ final class PrimaryLinks {
   private record Place(boolean isInTrash, List<SettingsOwner> quotas) {
     boolean covers(Place other) {
       return other.isInTrash || (!isInTrash && quotas.containsAll(other.quotas));
+    }
+
+    /** The quotas that a further link here counts for. */
+    List<SettingsOwner> charged() {
+      return isInTrash ? List.of() : quotas;
     }
   }
 
@@ -62,7 +70,7 @@ final class PrimaryLinks {
     if (child.isDirectory() || !isNeeded()) {
       return;
     }
-    relinked.add(child.id);
+    noteRelinked(child, directory);
     if (child.parentCookie == 0) {
       return;
     }
@@ -82,7 +90,7 @@ final class PrimaryLinks {
     if (Links.isPrimary(child, directory, cookie) || !isNeeded()) {
       return;
     }
-    relinked.add(child.id);
+    noteRelinked(child, directory);
     Place added = place(directory);
     TrashedLinks.attached(transition, child, added.isInTrash);
     Place primary = place(new InodeId(child.parent));
@@ -99,6 +107,10 @@ final class PrimaryLinks {
     if (isPromoted) {
       Links.promote(transition.transaction(), child, directory, cookie);
     }
+  }
+
+  private void noteRelinked(Inode file, InodeId directory) {
+    relinked.computeIfAbsent(file.id, _ -> new LinkedHashSet<>()).add(directory);
   }
 
   /** After a rename: the links below a directory have moved with it. EXDEV if too many. */
@@ -167,13 +179,13 @@ final class PrimaryLinks {
   private boolean elect(Inode file, @Nullable Place enough) {
     Place best = place(new InodeId(file.parent));
     byte[] winner = null;
-    try (MetaReader.Cursor links = Links.further(transition.transaction(), file.id)) {
-      while ((enough == null || !best.covers(enough)) && links.next()) {
-        Place place = place(Links.directory(links.key()));
-        if (!best.covers(place) && place.covers(best)) {
-          best = place;
-          winner = links.key();
-        }
+    LinkGroups links = Links.further(transition.transaction(), file.id);
+    for (byte[] link; (enough == null || !best.covers(enough)) && (link = links.next()) != null; ) {
+      Place place = place(Links.directory(link));
+      if ((!best.covers(place) && place.covers(best))
+          || (enough != null && isIncremental(file) && place.covers(enough))) {
+        best = place;
+        winner = link;
       }
     }
     if (winner != null) {
@@ -189,17 +201,44 @@ final class PrimaryLinks {
    */
   List<SettingsOwner> furtherQuotas(Inode file, List<SettingsOwner> before) {
     boolean mayDiffer =
-        conflicting.contains(file.id) || (!before.isEmpty() && relinked.contains(file.id));
-    return mayDiffer ? uncovered(file) : before;
+        conflicting.contains(file.id) || (!before.isEmpty() && relinked.containsKey(file.id));
+    if (!mayDiffer) {
+      return before;
+    }
+    return isIncremental(file) && !wasReelected(file.id) ? adjusted(file, before) : uncovered(file);
+  }
+
+  /** Reading all links corrects a charge that a search with too many links has left outdated. */
+  private boolean isIncremental(Inode file) {
+    return transition.level() >= Level.SAFE_DEFAULTS && file.nlink > Links.FEW;
+  }
+
+  /**
+   * Only the quotas of a directory whose links have changed can come or go, and one link settles
+   * each. So all directories are read only when the file has left a quota.
+   */
+  private List<SettingsOwner> adjusted(Inode file, List<SettingsOwner> before) {
+    List<SettingsOwner> primary = place(new InodeId(file.parent)).quotas;
+    Set<SettingsOwner> quotas = new LinkedHashSet<>(before);
+    quotas.removeIf(quota -> primary.contains(quota) || !transition.quotas().isLimited(quota));
+    for (InodeId directory : relinked.getOrDefault(file.id, Set.of())) {
+      Set<SettingsOwner> unproven = new LinkedHashSet<>(place(directory).charged());
+      primary.forEach(unproven::remove);
+      quotas.addAll(unproven);
+      LinkGroups links = Links.near(transition.transaction(), file, directory);
+      for (byte[] link; !unproven.isEmpty() && (link = links.next()) != null; ) {
+        place(Links.directory(link)).charged().forEach(unproven::remove);
+      }
+      quotas.removeAll(unproven);
+    }
+    return List.copyOf(quotas);
   }
 
   private List<SettingsOwner> uncovered(Inode file) {
     Set<SettingsOwner> quotas = new LinkedHashSet<>();
-    try (MetaReader.Cursor links = Links.further(transition.transaction(), file.id)) {
-      while (links.next()) {
-        Place place = place(Links.directory(links.key()));
-        quotas.addAll(place.isInTrash ? List.of() : place.quotas);
-      }
+    LinkGroups links = Links.further(transition.transaction(), file.id);
+    for (byte[] link; (link = links.next()) != null; ) {
+      quotas.addAll(place(Links.directory(link)).charged());
     }
     place(new InodeId(file.parent)).quotas.forEach(quotas::remove);
     return List.copyOf(quotas);

@@ -2,8 +2,8 @@ package io.distfs.rules.apply;
 
 import io.distfs.rules.row.Inode;
 import io.distfs.rules.row.Level;
+import io.distfs.rules.row.LinkGroups;
 import io.distfs.rules.row.Links;
-import io.distfs.rules.row.MetaReader;
 import io.distfs.rules.row.Refusal;
 import io.distfs.rules.row.TrashState;
 import io.distfs.rules.row.TrashTable;
@@ -112,11 +112,10 @@ final class TrashGuard {
 
   /** The primary entry stays in the trash if a tree that left it was too large to search. */
   private boolean hasLinkOutside(Inode file) {
-    try (MetaReader.Cursor links = Links.further(transition.transaction(), file.id)) {
-      while (links.next()) {
-        if (!holdsDirectory(Links.directory(links.key()))) {
-          return true;
-        }
+    LinkGroups links = Links.further(transition.transaction(), file.id);
+    for (byte[] link; (link = links.next()) != null; ) {
+      if (!holdsDirectory(Links.directory(link))) {
+        return true;
       }
     }
     return false;

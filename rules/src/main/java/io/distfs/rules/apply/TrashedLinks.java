@@ -2,6 +2,7 @@ package io.distfs.rules.apply;
 
 import io.distfs.rules.row.Inode;
 import io.distfs.rules.row.Keys;
+import io.distfs.rules.row.LinkGroups;
 import io.distfs.rules.row.Links;
 import io.distfs.rules.row.MetaReader;
 import io.distfs.rules.row.MetaTransaction;
@@ -80,10 +81,10 @@ public final class TrashedLinks {
 
   private static int count(MetaReader reader, TrashGuard trash, Inode file) {
     int count = trash.holds(file) ? 1 : 0;
-    try (MetaReader.Cursor links = Links.further(reader, file.id)) {
-      while (links.next()) {
-        count += trash.holdsDirectory(Links.directory(links.key())) ? 1 : 0;
-      }
+    LinkGroups links = Links.further(reader, file.id);
+    for (byte[] link; (link = links.next()) != null; ) {
+      InodeId directory = Links.directory(link);
+      count += trash.holdsDirectory(directory) ? Links.countIn(reader, file, directory) : 0;
     }
     return count;
   }

@@ -1,10 +1,11 @@
 package io.distfs.rules.query;
 
-import io.distfs.rules.row.Containment;
 import io.distfs.rules.row.HistoryKey;
 import io.distfs.rules.row.Keys;
 import io.distfs.rules.row.MetaReader;
+import io.distfs.rules.row.Records;
 import io.distfs.rules.row.Refusal;
+import io.distfs.rules.row.SnapshotLinks;
 import io.distfs.rules.row.SnapshotRecord;
 import io.distfs.rules.row.SnapshotTable;
 import io.distfs.rules.row.Table;
@@ -29,13 +30,11 @@ final class ChangeReader {
   private static final int INODES_MAX = 1024;
 
   private final MetaReader reader;
-  private final Containment containment;
   private final long older;
   private final Set<InodeId> marked = new LinkedHashSet<>();
 
   private ChangeReader(MetaReader reader, long older) {
     this.reader = reader;
-    this.containment = new Containment(reader);
     this.older = older;
   }
 
@@ -89,8 +88,10 @@ final class ChangeReader {
   private void markAbove(InodeId changed) {
     ArrayDeque<InodeId> open = new ArrayDeque<>(List.of(changed));
     while (!open.isEmpty()) {
-      for (Containment.Link link : containment.links(open.pop())) {
-        if (link.birth() <= older && older <= link.last() && marked.add(link.directory())) {
+      InodeId id = open.pop();
+      SnapshotLinks links = new SnapshotLinks(reader, id, new Records(reader).inode(id), older);
+      for (SnapshotLinks.Link link; (link = links.next()) != null; ) {
+        if (links.shown(link, older) != null && marked.add(link.directory())) {
           Refusal.when(marked.size() > Answer.Changed.DIRECTORIES_MAX, Errno.E2BIG);
           open.push(link.directory());
         }

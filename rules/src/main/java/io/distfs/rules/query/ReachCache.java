@@ -36,6 +36,18 @@ public final class ReachCache {
     known[slot(root, directory)] = new Entry(root.value(), directory.value(), moves);
   }
 
+  /** Where the last search found a link of a file in a tree, or else the root. Only a hint. */
+  InodeId lastLink(InodeId root, InodeId file) {
+    @Nullable Entry[] known = slots;
+    Entry entry = known.length == 0 ? null : known[slot(root, file)];
+    return entry != null && entry.directory == file.value() ? new InodeId(entry.moves) : root;
+  }
+
+  /** A file is no start of a climb, so its entry can hold a directory in place of the count. */
+  void addLink(InodeId root, InodeId file, InodeId directory) {
+    add(root, file, directory.value());
+  }
+
   private static int slot(InodeId root, InodeId directory) {
     return (int)
         (((root.value() * GOLDEN_RATIO + directory.value()) * GOLDEN_RATIO)

@@ -8,14 +8,19 @@ import io.distfs.rules.row.Inode;
 import io.distfs.rules.row.InodeCodec;
 import io.distfs.rules.row.Keys;
 import io.distfs.rules.row.MetaReader;
+import io.distfs.rules.row.Records;
+import io.distfs.rules.row.SnapshotLinks;
 import io.distfs.rules.row.SnapshotRecord;
 import io.distfs.rules.row.SnapshotTable;
 import io.distfs.rules.row.StoredSettings;
 import io.distfs.rules.row.Table;
 import io.distfs.rules.row.VersionCursor;
+import io.distfs.shared.cache.LruMap;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SnapshotIds;
+import io.distfs.shared.message.Query;
 import io.distfs.shared.setting.SettingsOwner;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +30,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SnapshotReader implements MetaReader {
   private final MetaReader base;
+
+  /** The entries of files whose primary one is not in the snapshot, for the rest of a listing. */
+  private final Map<InodeId, SnapshotLinks.Link> found =
+      new LruMap<>(Query.PAGE_MAX, LruMap.Use.INSERTION);
+
+  /** The directory whose entries were read last: the files that are read next have a link there. */
+  private @Nullable InodeId listed;
+
   private @Nullable Containment containment;
 
   /** Over the state between two log entries. */
@@ -62,6 +75,7 @@ public final class SnapshotReader implements MetaReader {
     if (snapshot == null || value == null) {
       return null;
     }
+    noteListed(table, live);
     return table == Table.INODE
         ? inode(snapshot, InodeCodec.decode(live, value))
         : translated(snapshot.number(), table, value);
@@ -78,12 +92,26 @@ public final class SnapshotReader implements MetaReader {
       return base.scan(table, from, to);
     }
     InodeId live = SnapshotIds.live(id);
+    noteListed(table, live);
     byte[] end = Keys.numberAt(to, 0) == id.value() ? withInode(to, live) : Keys.after(live);
     return new Translated(
         new VersionCursor(base, snapshot.number(), table, withInode(from, live), end),
         snapshot.number(),
         table,
         id);
+  }
+
+  @Override
+  public byte @Nullable [] firstKey(Table table, byte[] from, byte[] to) {
+    return HistoryKey.isVersioned(table)
+        ? MetaReader.super.firstKey(table, from, to)
+        : base.firstKey(table, from, to);
+  }
+
+  private void noteListed(Table table, InodeId directory) {
+    if (table == Table.DENTRY || table == Table.COOKIE) {
+      listed = directory;
+    }
   }
 
   private byte @Nullable [] settings(byte[] key) {
@@ -118,12 +146,19 @@ public final class SnapshotReader implements MetaReader {
     if (inode.parentCookie != 0 && known.contains(number, primary)) {
       return withParent(inode, SnapshotIds.of(number, primary), inode.parentCookie);
     }
-    for (Containment.Link link : known.links(inode.id)) {
-      if (link.birth() <= number
-          && number <= link.last()
-          && known.contains(number, link.directory())) {
-        return withParent(inode, SnapshotIds.of(number, link.directory()), link.cookie());
-      }
+    InodeId id = SnapshotIds.of(number, inode.id);
+    SnapshotLinks.Link link = found.get(id);
+    if (link == null) {
+      MetaReader before = known.reader();
+      link =
+          new SnapshotLinks(before, inode.id, new Records(before).inode(inode.id), number)
+              .find(
+                  listed == null ? snapshot.directory() : listed,
+                  directory -> known.contains(number, directory));
+    }
+    if (link != null) {
+      found.put(id, link);
+      return withParent(inode, SnapshotIds.of(number, link.directory()), link.cookie());
     }
     return null;
   }

@@ -2,8 +2,8 @@ package io.distfs.rules.query;
 
 import io.distfs.rules.row.CorruptStateException;
 import io.distfs.rules.row.Inode;
+import io.distfs.rules.row.LinkGroups;
 import io.distfs.rules.row.Links;
-import io.distfs.rules.row.MetaReader;
 import io.distfs.rules.row.Records;
 import io.distfs.rules.row.ScopeState;
 import io.distfs.rules.row.SnapshotRecord;
@@ -69,11 +69,11 @@ public final class Tree {
 
   /** The key in {@link Table#LINK} of one of a file's further links that is inside, or null. */
   byte @Nullable [] furtherLink(Inode file) {
-    try (MetaReader.Cursor links = Links.further(records.reader(), file.id)) {
-      while (links.next()) {
-        if (containsDirectory(Links.directory(links.key()), true)) {
-          return links.key();
-        }
+    LinkGroups links = Links.near(records.reader(), file, cache.lastLink(root, file.id));
+    for (byte[] link; (link = links.next()) != null; ) {
+      if (containsDirectory(Links.directory(link), true)) {
+        cache.addLink(root, file.id, Links.directory(link));
+        return link;
       }
     }
     return null;

@@ -1,5 +1,6 @@
 package io.distfs.rules.row;
 
+import io.distfs.rules.row.SnapshotLinks.Link;
 import io.distfs.shared.id.InodeId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -19,22 +20,24 @@ public final class Containment {
   private final SnapshotCounters counters;
   private final LinkedHashMap<Search, Long> cache = new LinkedHashMap<>(16, 0.75f, true);
 
-  /** A directory entry that snapshots {@code birth} to {@code last} of its directory show. */
-  public record Link(InodeId directory, long cookie, long birth, long last) {}
-
   private record Search(long inode, long high) {}
 
   /** A search that waits for those of its parent directories. */
   private static final class Frame {
     final Search search;
-    final List<Link> links;
-    int next;
+    final SnapshotLinks links;
+    @Nullable Link link;
     long best;
 
-    Frame(Search search, List<Link> links, long best) {
+    Frame(Search search, SnapshotLinks links, long best) {
       this.search = search;
       this.links = links;
       this.best = best;
+      advance();
+    }
+
+    void advance() {
+      link = best == search.high ? null : links.next();
     }
   }
 
@@ -90,7 +93,8 @@ public final class Containment {
     while (!stack.isEmpty()) {
       Search parent = advance(stack.getLast());
       if (parent == null) {
-        remember(stack.removeLast());
+        Frame done = stack.removeLast();
+        remember(done.search, done.best);
       } else if (parent.equals(stack.get(stack.size() / 2).search)) { // Floyd's cycle detection
         throw new CorruptStateException("directory " + parent.inode + " is its own ancestor");
       } else {
@@ -102,16 +106,17 @@ public final class Containment {
 
   /** Evaluates links until one needs a search that is not cached; null when all are done. */
   private @Nullable Search advance(Frame frame) {
-    for (; frame.next < frame.links.size(); frame.next++) {
-      Link link = frame.links.get(frame.next);
-      long high = Math.min(frame.search.high, link.last);
-      if (high > frame.best && high >= link.birth) {
-        Search parent = new Search(link.directory.value(), high);
+    for (Link link; (link = frame.link) != null; frame.advance()) {
+      long high = Math.min(frame.search.high, link.last());
+      if (high > frame.best && (high >= link.birth() || frame.links.hasSeveral(link))) {
+        Search parent = new Search(link.directory().value(), high);
         Long found = cache.get(parent);
         if (found == null) {
           return parent;
         }
-        frame.best = found >= link.birth ? Math.max(frame.best, found) : frame.best;
+        if (found > frame.best && frame.links.shown(link, found) != null) {
+          frame.best = found;
+        }
       }
     }
     return null;
@@ -122,11 +127,11 @@ public final class Containment {
     Inode inode = new Records(reader).inode(id);
     long own =
         inode != null && inode.isDirectory() ? SnapshotTable.newest(reader, id, search.high) : 0;
-    return new Frame(search, own == search.high ? List.of() : links(id, inode), own);
+    return new Frame(search, new SnapshotLinks(reader, id, inode, 0), own);
   }
 
-  private void remember(Frame done) {
-    cache.put(done.search, done.best);
+  private void remember(Search search, long found) {
+    cache.put(search, found);
     if (cache.size() > CACHED_MAX) {
       cache.pollFirstEntry();
     }
@@ -135,46 +140,7 @@ public final class Containment {
   /** Records that an inode is being created, which spares the search for its former entries. */
   public void created(InodeId inode) {
     if (counters.live() > 0) {
-      remember(new Frame(new Search(inode.value(), counters.newest()), List.of(), 0));
+      remember(new Search(inode.value(), counters.newest()), 0);
     }
-  }
-
-  /** Every entry that the inode has, or had and a snapshot may still show. */
-  public List<Link> links(InodeId id) {
-    return links(id, new Records(reader).inode(id));
-  }
-
-  private List<Link> links(InodeId id, @Nullable Inode live) {
-    List<Link> links = new ArrayList<>(1);
-    if (live != null && live.parentCookie != 0) {
-      links.add(present(new InodeId(live.parent), live.parentCookie));
-    }
-    try (MetaReader.Cursor cursor = reader.scan(Table.LINK, Keys.of(id), Keys.after(id))) {
-      while (cursor.next()) {
-        byte[] key = cursor.key();
-        links.add(
-            Links.last(key) == Links.PRESENT
-                ? present(Links.directory(key), Links.cookie(key))
-                : new Link(
-                    Links.directory(key),
-                    Links.cookie(key),
-                    NumberCodec.decode(cursor.value()),
-                    Links.last(key)));
-      }
-    }
-    return links;
-  }
-
-  private Link present(InodeId directory, long cookie) {
-    byte[] entry = reader.get(Table.COOKIE, Keys.cookie(directory, cookie));
-    if (entry == null) {
-      throw new CorruptStateException(
-          "a link references cookie "
-              + cookie
-              + " of directory "
-              + directory
-              + ", which does not exist");
-    }
-    return new Link(directory, cookie, Birth.of(entry), Links.PRESENT);
   }
 }

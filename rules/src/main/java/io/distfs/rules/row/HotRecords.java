@@ -42,6 +42,7 @@ public final class HotRecords implements MetaReader {
   private final FrontRows orphans;
   private final FrontRows locks;
   private final FilePieces pieces;
+  private final EmptyRanges linkGaps;
 
   /** No orphan below this number is free; {@link #firstFree} is looked for from there on. */
   private long freeFrom;
@@ -100,6 +101,7 @@ public final class HotRecords implements MetaReader {
     this.orphans = new FrontRows(store, Table.ORPHAN, FRONT_ROWS_MAX);
     this.locks = new FrontRows(store, Table.LOCK, FRONT_ROWS_MAX);
     this.pieces = new FilePieces(store);
+    this.linkGaps = new EmptyRanges((from, to) -> store.firstKey(Table.LINK, from, to));
   }
 
   @Override
@@ -150,6 +152,13 @@ public final class HotRecords implements MetaReader {
           LOCK_COUNT ->
           store.scan(table, from, to);
     };
+  }
+
+  @Override
+  public byte @Nullable [] firstKey(Table table, byte[] from, byte[] to) {
+    return table == Table.LINK
+        ? linkGaps.firstKey(from, to)
+        : MetaReader.super.firstKey(table, from, to);
   }
 
   @Override
@@ -217,6 +226,11 @@ public final class HotRecords implements MetaReader {
           pieces.put(Table.INLINE, change.key());
         }
       }
+      case LINK -> {
+        if (value != null) {
+          linkGaps.put(change.key());
+        }
+      }
       case EXTENT, RESERVED -> {
         if (value != null) {
           pieces.put(change.table(), change.key());
@@ -235,7 +249,6 @@ public final class HotRecords implements MetaReader {
           SNAPSHOT,
           HISTORY,
           PIN,
-          LINK,
           DEDUP,
           ALIAS,
           REFERENCE,

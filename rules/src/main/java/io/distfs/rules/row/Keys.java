@@ -122,6 +122,11 @@ public final class Keys {
     return after;
   }
 
+  /** The least key above this one. */
+  static byte[] successor(byte[] key) {
+    return Arrays.copyOf(key, key.length + 1);
+  }
+
   /** Above the key of the inode's delegation, and below those of its locks. */
   public static byte[] firstLock(InodeId inode) {
     return of(inode.value(), 0);

@@ -19,6 +19,11 @@ public final class Links {
 
   public static final int KEY_BYTES = 4 * Long.BYTES;
 
+  /** Reading so many links costs no more than avoiding it. The state machine depends on it. */
+  public static final int FEW = 32;
+
+  private static final int DISTANCE_FACTOR = 16;
+
   private Links() {}
 
   /** Makes a further entry of a file its primary one. */
@@ -33,9 +38,45 @@ public final class Links {
     child.parentCookie = cookie;
   }
 
-  /** The rows of a file's entries but the primary one. */
-  public static MetaReader.Cursor further(MetaReader reader, InodeId inode) {
-    return reader.scan(Table.LINK, Keys.of(inode.value(), PRESENT), Keys.after(inode));
+  /** One of a file's further entries for each directory that has any, in the order of keys. */
+  public static LinkGroups further(MetaReader reader, InodeId inode) {
+    return LinkGroups.between(reader, Keys.of(inode.value(), PRESENT), Keys.after(inode));
+  }
+
+  /**
+   * As {@link #further}; for a file with many links, by growing distance from a directory's number.
+   * The directories of one tree are mostly created at about the same time.
+   */
+  public static LinkGroups near(MetaReader reader, Inode file, InodeId directory) {
+    if (file.nlink <= FEW) {
+      return further(reader, file.id);
+    }
+    long center = directory.value();
+    LinkGroups groups = LinkGroups.between(reader, start(file, center), start(file, center + 1));
+    for (long inner = 1; inner < InodeId.NUMBER_MAX; inner *= DISTANCE_FACTOR) {
+      long outer = inner * DISTANCE_FACTOR;
+      groups
+          .then(start(file, center + inner), start(file, center + outer))
+          .then(start(file, center - outer + 1), start(file, center - inner + 1));
+    }
+    return groups;
+  }
+
+  private static byte[] start(Inode file, long directory) {
+    return key(file.id, PRESENT, new InodeId(Math.max(0, directory)), 0);
+  }
+
+  /** How many further entries a file has in a directory. It reads them all. */
+  public static int countIn(MetaReader reader, Inode file, InodeId directory) {
+    int count = 0;
+    try (MetaReader.Cursor rows =
+        reader.scan(
+            Table.LINK, start(file, directory.value()), start(file, directory.value() + 1))) {
+      while (rows.next()) {
+        count++;
+      }
+    }
+    return count;
   }
 
   /** One of the entries that an inode has in a directory, or null. */
@@ -44,10 +85,12 @@ public final class Links {
       return records.entryAt(directory, child.parentCookie);
     }
     byte[] row =
-        first(
-            records.reader(),
-            key(child.id, PRESENT, directory, 0),
-            key(child.id, PRESENT, directory, Long.MAX_VALUE));
+        records
+            .reader()
+            .firstKey(
+                Table.LINK,
+                key(child.id, PRESENT, directory, 0),
+                key(child.id, PRESENT, directory, Long.MAX_VALUE));
     return row == null ? null : records.entryAt(directory, cookie(row));
   }
 
@@ -57,14 +100,10 @@ public final class Links {
 
   /** Searches forwards first, so that removing all links in order passes no deleted row twice. */
   public static byte @Nullable [] another(MetaReader reader, InodeId inode, byte[] own) {
-    byte[] later = first(reader, own, Keys.after(inode));
-    return later != null ? later : first(reader, Keys.of(inode.value(), PRESENT), own);
-  }
-
-  private static byte @Nullable [] first(MetaReader reader, byte[] from, byte[] to) {
-    try (MetaReader.Cursor cursor = reader.scan(Table.LINK, from, to)) {
-      return cursor.next() ? cursor.key() : null;
-    }
+    byte[] later = reader.firstKey(Table.LINK, own, Keys.after(inode));
+    return later != null
+        ? later
+        : reader.firstKey(Table.LINK, Keys.of(inode.value(), PRESENT), own);
   }
 
   public static byte[] key(InodeId inode, long last, InodeId directory, long cookie) {

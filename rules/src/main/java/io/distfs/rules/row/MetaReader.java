@@ -18,6 +18,13 @@ public interface MetaReader {
   /** Entries with {@code from <= key < to} in unsigned byte order. */
   Cursor scan(Table table, byte[] from, byte[] to);
 
+  /** The first key of such a scan, or null. */
+  default byte @Nullable [] firstKey(Table table, byte[] from, byte[] to) {
+    try (Cursor cursor = scan(table, from, to)) {
+      return cursor.next() ? cursor.key() : null;
+    }
+  }
+
   /** A walk over entries. Confined to one thread. */
   interface Cursor extends AutoCloseable {
     /** Moves to the next entry; false at the end. */

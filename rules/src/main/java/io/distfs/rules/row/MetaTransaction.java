@@ -19,6 +19,7 @@ public final class MetaTransaction implements MetaReader {
   private final MetaReader base;
   private final Map<Table, NavigableMap<byte[], Slot>> pending = new EnumMap<>(Table.class);
   private final List<Undo> journal = new ArrayList<>();
+  private final EmptyRanges linkGaps = new EmptyRanges((from, to) -> seek(Table.LINK, from, to));
   private @Nullable Versioning history;
 
   public MetaTransaction(MetaReader base) {
@@ -101,6 +102,9 @@ public final class MetaTransaction implements MetaReader {
       } else {
         slots.put(undo.key, previous);
       }
+      if (undo.table == Table.LINK) {
+        linkGaps.put(undo.key);
+      }
     }
     journal.clear();
   }
@@ -144,8 +148,33 @@ public final class MetaTransaction implements MetaReader {
     return new OverlayCursor(below, frozen);
   }
 
+  /** Unlike a scan, it copies no pending changes and reads no row ahead. */
+  @Override
+  public byte @Nullable [] firstKey(Table table, byte[] from, byte[] to) {
+    return table == Table.LINK ? linkGaps.firstKey(from, to) : seek(table, from, to);
+  }
+
+  private byte @Nullable [] seek(Table table, byte[] from, byte[] to) {
+    byte[] stored = base.firstKey(table, from, to);
+    while (stored != null && slots(table).containsKey(stored)) {
+      stored = base.firstKey(table, Keys.successor(stored), to);
+    }
+    byte[] end = stored == null ? to : stored;
+    if (Arrays.compareUnsigned(from, end) < 0) {
+      for (Map.Entry<byte[], Slot> change : slots(table).subMap(from, end).entrySet()) {
+        if (change.getValue().value() != null) {
+          return change.getKey();
+        }
+      }
+    }
+    return stored;
+  }
+
   private void set(Table table, byte[] key, Slot slot) {
     journal.add(new Undo(table, key, slots(table).put(key, slot)));
+    if (table == Table.LINK && slot.value() != null) {
+      linkGaps.put(key);
+    }
   }
 
   private NavigableMap<byte[], Slot> slots(Table table) {

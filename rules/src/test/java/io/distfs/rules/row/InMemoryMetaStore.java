@@ -18,6 +18,7 @@ public final class InMemoryMetaStore implements MetaStore {
   private final Map<Table, NavigableMap<byte[], byte[]>> tables = new EnumMap<>(Table.class);
 
   private long changesWritten;
+  private long rowsRead;
 
   /** An empty store. */
   public InMemoryMetaStore() {
@@ -30,8 +31,19 @@ public final class InMemoryMetaStore implements MetaStore {
   public byte @Nullable [] get(Table table, byte[] key) {
     lock.lock();
     try {
+      rowsRead++;
       byte[] value = entries(table).get(key);
       return value == null ? null : value.clone();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Lookups and steps of scans since the beginning. */
+  public long rowsRead() {
+    lock.lock();
+    try {
+      return rowsRead;
     } finally {
       lock.unlock();
     }
@@ -117,6 +129,7 @@ public final class InMemoryMetaStore implements MetaStore {
       }
       lock.lock();
       try {
+        rowsRead++;
         Map.Entry<byte[], byte[]> entry =
             started ? entries(table).higherEntry(at) : entries(table).ceilingEntry(at);
         started = true;
