@@ -77,7 +77,7 @@ final class HeldChargeRule {
   private static @Nullable InodeId lastDirectory(Records records, Inode orphan) {
     Inode at = orphan;
     for (int depth = 0; at != null && at.nlink == 0 && depth <= TrashTable.DEPTH_MAX; depth++) {
-      at = records.inode(new InodeId(at.parent));
+      at = records.ancestor(new InodeId(at.parent));
     }
     return at == null || at.nlink == 0 ? null : at.id;
   }

@@ -15,6 +15,7 @@ import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.SessionMode;
 import io.distfs.shared.setting.QuotaStatus;
+import io.distfs.shared.setting.Setting;
 import io.distfs.shared.setting.SettingsOwner;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -44,6 +45,7 @@ final class QuotaRule {
   private final QuotaIndex index;
   private final Set<InodeId> tight = new LinkedHashSet<>();
   private boolean limitsChanged;
+  private boolean settingsChanged;
 
   QuotaRule(Records records, QuotaIndex index) {
     this.records = records;
@@ -55,14 +57,24 @@ final class QuotaRule {
     limitsChanged = true;
   }
 
+  void settingsChanged(SettingsOwner owner) {
+    index.settingsChanged(owner);
+    settingsChanged = true;
+  }
+
+  /** What an owner itself sets. The map is shared. */
+  Map<Setting, Long> settings(SettingsOwner owner) {
+    return index.settings(records.reader(), owner);
+  }
+
   /** A directory with settings is freed. */
   void removed(InodeId directory) {
     index.forget(directory);
   }
 
-  /** A command was refused, and the limits that it may have set with it. */
+  /** A command was refused, and the settings that it may have changed with it. */
   void undone() {
-    if (limitsChanged) {
+    if (settingsChanged) {
       index.clear();
     }
   }
@@ -155,7 +167,7 @@ final class QuotaRule {
       if (after.nlink == 0) {
         index.forget(after.id);
       } else {
-        index.clear();
+        index.directoryMoved();
       }
     }
   }

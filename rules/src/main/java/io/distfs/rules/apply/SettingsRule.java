@@ -90,6 +90,7 @@ final class SettingsRule {
       history.preserveSettings(new InodeId(owner.id()));
       birth = history.birth();
     }
+    transition.quotas().settingsChanged(owner);
     byte[] key = StoredSettings.key(owner);
     if (values.isEmpty()) {
       transaction.delete(Table.SETTINGS, key);

@@ -2,6 +2,7 @@ package io.distfs.rules.apply;
 
 import io.distfs.rules.query.QuotaIndex;
 import io.distfs.rules.query.SnapshotReader;
+import io.distfs.rules.row.Ancestors;
 import io.distfs.rules.row.AuditRow;
 import io.distfs.rules.row.ClusterMapCodec;
 import io.distfs.rules.row.Containment;
@@ -43,6 +44,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Transition {
   private final MetaTransaction transaction;
+  private final Ancestors ancestors = new Ancestors();
   private final Records records;
   private final UsageLedger usage;
   private final QuotaRule quotas;
@@ -78,7 +80,7 @@ public final class Transition {
       QuotaIndex quotaIndex) {
     this.containment = containment;
     this.transaction = transaction;
-    this.records = new Records(transaction);
+    this.records = new Records(transaction, ancestors);
     this.usage = new UsageLedger(transaction, quotaIndex);
     this.quotas = new QuotaRule(records, quotaIndex);
     this.now = now;
@@ -142,7 +144,7 @@ public final class Transition {
 
   /** As {@link #records}, where inodes in snapshots can be read too. */
   Records withSnapshots() {
-    return new Records(new SnapshotReader(transaction, containment));
+    return new Records(new SnapshotReader(transaction, containment), ancestors);
   }
 
   /** The snapshots as of before this entry. */
@@ -331,6 +333,7 @@ public final class Transition {
         countAsWritten(inode.id);
       }
       noteMove(inode);
+      ancestors.invalidate(inode.id);
       byte[] key = Keys.of(inode.id);
       if (inode.inPlace) {
         transaction.putInPlace(
@@ -380,6 +383,7 @@ public final class Transition {
   /** The command was refused: nothing of it stays. */
   public void undo() {
     transaction.undo();
+    ancestors.clear();
     counters = countersBefore;
     quotas.undone();
     forget();
@@ -397,10 +401,10 @@ public final class Transition {
     return inode;
   }
 
-  /** As {@link #find}, without keeping it: a walk to the root may pass a million. */
+  /** As {@link #find}, only to be read: for a climb to the root. */
   @Nullable Inode peek(InodeId id) {
     Inode inode = inodes.get(id);
-    return inode != null ? inode : records.inode(id);
+    return inode != null ? inode : records.ancestor(id);
   }
 
   /** An inode a command names: ESTALE if there is none, EROFS in a snapshot. */
@@ -450,6 +454,7 @@ public final class Transition {
   void remove(Inode inode) {
     inodes.remove(inode.id);
     dirty.remove(inode);
+    ancestors.invalidate(inode.id);
     counters.inodes--;
     transaction.delete(Table.INODE, Keys.of(inode.id));
   }

@@ -9,7 +9,6 @@ import io.distfs.rules.row.MetaTransaction;
 import io.distfs.rules.row.NumberCodec;
 import io.distfs.rules.row.Records;
 import io.distfs.rules.row.Refusal;
-import io.distfs.rules.row.StoredSettings;
 import io.distfs.rules.row.Table;
 import io.distfs.rules.row.TrashRecord;
 import io.distfs.rules.row.TrashState;
@@ -50,7 +49,7 @@ final class TrashRule {
     if (state == null || victim.id.value() == state.root() || (victim.nlink > 0 && !hasRuns)) {
       return;
     }
-    int days = daysToKeep(transition.records(), state, victim.isDirectory() ? victim : parent);
+    int days = daysToKeep(transition, state, victim.isDirectory() ? victim : parent);
     days = days > 0 ? days : daysOwed(transition, parent, victim);
     TrashRecord record =
         new TrashRecord(
@@ -127,8 +126,8 @@ final class TrashRule {
   }
 
   /** The nearest setting at or above a directory; 0 within the trash. */
-  private static int daysToKeep(Records records, TrashState state, Inode directory) {
-    StoredSettings settings = new StoredSettings(records.reader());
+  private static int daysToKeep(Transition transition, TrashState state, Inode directory) {
+    Records records = transition.records();
     InodeId trash = state.rootIn(records);
     Long days = null;
     Inode at = directory;
@@ -137,9 +136,9 @@ final class TrashRule {
         return 0;
       }
       if (days == null) {
-        days = settings.own(SettingsOwner.of(at.id)).get(Setting.TRASH);
+        days = transition.quotas().settings(SettingsOwner.of(at.id)).get(Setting.TRASH);
       }
-      at = at.id.equals(InodeId.ROOT) ? null : records.inode(new InodeId(at.parent));
+      at = at.id.equals(InodeId.ROOT) ? null : records.ancestor(new InodeId(at.parent));
     }
     return days == null ? 0 : days.intValue();
   }

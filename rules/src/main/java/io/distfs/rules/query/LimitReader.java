@@ -1,5 +1,6 @@
 package io.distfs.rules.query;
 
+import io.distfs.rules.row.Ancestors;
 import io.distfs.rules.row.Inode;
 import io.distfs.rules.row.Keys;
 import io.distfs.rules.row.MetaReader;
@@ -41,7 +42,7 @@ public final class LimitReader {
   /** Over a view of the state. */
   public LimitReader(MetaReader reader) {
     this.reader = reader;
-    this.records = new Records(reader);
+    this.records = new Records(reader, new Ancestors());
   }
 
   Answer list(SettingsOwner after) {

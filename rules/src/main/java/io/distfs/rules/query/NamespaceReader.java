@@ -1,5 +1,6 @@
 package io.distfs.rules.query;
 
+import io.distfs.rules.row.Ancestors;
 import io.distfs.rules.row.Counters;
 import io.distfs.rules.row.Inode;
 import io.distfs.rules.row.Keys;
@@ -24,17 +25,25 @@ import io.distfs.shared.message.Query;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Answers queries from one view of the state; a snapshot of the store, so that all parts of an
  * answer are of one moment. Not thread-safe.
  */
 public final class NamespaceReader {
+  private final SnapshotReader snapshots;
   private final Records records;
 
   /** Over a view of the state. */
   public NamespaceReader(MetaReader reader) {
-    this.records = new Records(new SnapshotReader(reader));
+    this(reader, null);
+  }
+
+  /** The same, with what earlier requests have found. */
+  public NamespaceReader(MetaReader reader, @Nullable ReachCache cache) {
+    this.snapshots = new SnapshotReader(reader, cache);
+    this.records = new Records(snapshots, new Ancestors());
   }
 
   /**
@@ -86,7 +95,8 @@ public final class NamespaceReader {
         case Query.GetInlineData get -> FileMapReader.readInline(records, get.inode());
         case Query.GetSettings get ->
             new Answer.Settings(
-                new StoredSettings(records.reader()).effective(records.require(get.inode()).id));
+                new StoredSettings(snapshots)
+                    .effective(records.require(get.inode()).id, snapshots::nextWithSettings));
         case Query.GetPath get -> PathReader.path(records, get.inode());
         case Query.FindLock find ->
             new Answer.Lock(LockReader.find(records, find.session(), find.inode(), find.lock()));

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the quotas that apply to an inode, without a walk to the root for every command. Only a
- * cache: the results are a function of the state, if it is {@linkplain #clear cleared} when a
- * directory moves or a limit changes. Not thread-safe.
+ * cache: the results are a function of the state, if it hears of each directory that moves and each
+ * change of settings. Not thread-safe.
  */
 public final class QuotaIndex {
   private static final int ENTRIES_MAX = 65_536;
@@ -36,6 +36,15 @@ public final class QuotaIndex {
   public void clear() {
     settings.clear();
     nearest.clear();
+  }
+
+  public void directoryMoved() {
+    nearest.clear();
+  }
+
+  /** For a change of limits this is not enough: {@link #clear}. */
+  public void settingsChanged(SettingsOwner owner) {
+    settings.remove(owner);
   }
 
   /** A directory is removed. It was empty, so no other entry depends on it. */
@@ -86,7 +95,8 @@ public final class QuotaIndex {
         limits.getOrDefault(Setting.QUOTA_FILES, Setting.OFF));
   }
 
-  private Map<Setting, Long> settings(MetaReader reader, SettingsOwner owner) {
+  /** What the owner itself sets. The map is shared. */
+  public Map<Setting, Long> settings(MetaReader reader, SettingsOwner owner) {
     if (settings.size() >= ENTRIES_MAX) {
       settings.clear();
     }
@@ -98,25 +108,28 @@ public final class QuotaIndex {
     List<SettingsOwner> owners = new ArrayList<>();
     for (InodeId at = nearest(records, directory);
         at != null;
-        at = nearest(records, UsageRow.parent(records.inode(at)))) {
+        at = nearest(records, UsageRow.parent(records.ancestor(at)))) {
       owners.add(SettingsOwner.of(at));
     }
     return owners;
   }
 
   private @Nullable InodeId nearest(Records records, @Nullable InodeId directory) {
-    if (directory == null) {
-      return null;
-    }
+    List<InodeId> way = new ArrayList<>();
     InodeId at = directory;
     while (at != null && !isLimited(records.reader(), SettingsOwner.of(at))) {
       Optional<InodeId> known = nearest.get(at);
-      at = known != null ? known.orElse(null) : UsageRow.parent(records.inode(at));
+      if (known == null && way.size() < ENTRIES_MAX) {
+        way.add(at);
+      }
+      at = known != null ? known.orElse(null) : UsageRow.parent(records.ancestor(at));
     }
-    if (nearest.size() >= ENTRIES_MAX) {
+    if (nearest.size() + way.size() > ENTRIES_MAX) {
       nearest.clear();
     }
-    nearest.put(directory, Optional.ofNullable(at));
+    // The whole way, since the removal of a tree asks for each parent after its child.
+    Optional<InodeId> found = Optional.ofNullable(at);
+    way.forEach(passed -> nearest.put(passed, found));
     return at;
   }
 }

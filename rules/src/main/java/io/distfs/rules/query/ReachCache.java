@@ -4,8 +4,9 @@ import io.distfs.shared.id.InodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Linked directories that were found to lie in a tree, each as of a {@link ScopeState#moves}. So an
- * entry holds in every view of the state with that count, and needs no invalidation.
+ * Results of climbs, kept between requests. An entry says that a linked directory lies in a tree as
+ * of a {@link ScopeState#moves}, or in a snapshot, whose number takes the place of that count. So
+ * it holds in every view of the state with that count or snapshot, and needs no invalidation.
  *
  * <p>Thread-safe without a lock: entries are immutable, and a lost update only costs a climb.
  */
@@ -13,27 +14,45 @@ public final class ReachCache {
   private static final int SLOT_BITS = 16;
   private static final long GOLDEN_RATIO = 0x9E37_79B9_7F4A_7C15L;
 
-  /** Empty until the first use: most filesystems have no scoped key. */
+  /** Empty until the first use: many filesystems have no scoped key and read no snapshot. */
   private volatile @Nullable Entry[] slots = new Entry[0];
 
-  private record Entry(long root, long directory, long moves) {}
+  private record Entry(long root, long directory, long moves, @Nullable InodeId settings) {}
 
   boolean has(InodeId root, InodeId directory, long moves) {
+    return find(root, directory, moves) != null;
+  }
+
+  /** The nearest directory with settings at or above one in a snapshot; null if not known. */
+  @Nullable InodeId settings(InodeId root, InodeId directory, long snapshot) {
+    Entry entry = find(root, directory, snapshot);
+    return entry == null ? null : entry.settings;
+  }
+
+  private @Nullable Entry find(InodeId root, InodeId directory, long moves) {
     @Nullable Entry[] known = slots;
     Entry entry = known.length == 0 ? null : known[slot(root, directory)];
     return entry != null
-        && entry.root == root.value()
-        && entry.directory == directory.value()
-        && entry.moves == moves;
+            && entry.root == root.value()
+            && entry.directory == directory.value()
+            && entry.moves == moves
+        ? entry
+        : null;
   }
 
   void add(InodeId root, InodeId directory, long moves) {
+    if (!has(root, directory, moves)) {
+      add(root, directory, moves, null);
+    }
+  }
+
+  void add(InodeId root, InodeId directory, long moves, @Nullable InodeId settings) {
     @Nullable Entry[] known = slots;
     if (known.length == 0) {
       known = new Entry[1 << SLOT_BITS];
       slots = known;
     }
-    known[slot(root, directory)] = new Entry(root.value(), directory.value(), moves);
+    known[slot(root, directory)] = new Entry(root.value(), directory.value(), moves, settings);
   }
 
   /** Where the last search found a link of a file in a tree, or else the root. Only a hint. */

@@ -1,5 +1,6 @@
 package io.distfs.rules.query;
 
+import io.distfs.rules.row.Ancestors;
 import io.distfs.rules.row.Inode;
 import io.distfs.rules.row.Limits;
 import io.distfs.rules.row.Links;
@@ -44,7 +45,7 @@ public final class ScopedReader {
 
   /** Over a view of the state. */
   public ScopedReader(MetaReader reader, ScopedKey key, ReachCache cache) {
-    this.records = new Records(new SnapshotReader(reader));
+    this.records = new Records(new SnapshotReader(reader, cache), new Ancestors());
     this.scope = key.scope();
     this.rule = new ScopeRule(records, scope, Holdings.of(records, key), cache);
   }

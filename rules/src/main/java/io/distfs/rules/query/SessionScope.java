@@ -1,5 +1,6 @@
 package io.distfs.rules.query;
 
+import io.distfs.rules.row.Ancestors;
 import io.distfs.rules.row.MetaReader;
 import io.distfs.rules.row.Records;
 import io.distfs.shared.error.Errno;
@@ -13,7 +14,7 @@ public final class SessionScope {
 
   /** Over a view of the state. */
   public SessionScope(MetaReader reader, Scope scope, SessionId session, ReachCache cache) {
-    Records records = new Records(new SnapshotReader(reader));
+    Records records = new Records(new SnapshotReader(reader, cache), new Ancestors());
     this.rule = new ScopeRule(records, scope, Holdings.of(records, session), cache);
   }
 

@@ -39,10 +39,17 @@ public final class SnapshotReader implements MetaReader {
   private @Nullable InodeId listed;
 
   private @Nullable Containment containment;
+  private @Nullable ReachCache cache;
 
   /** Over the state between two log entries. */
   public SnapshotReader(MetaReader base) {
     this.base = base;
+  }
+
+  /** The same, for one of many requests: a walk down a snapshot then needs no climbs. */
+  public SnapshotReader(MetaReader base, @Nullable ReachCache cache) {
+    this.base = base;
+    this.cache = cache;
   }
 
   /** Over pending changes, with the containment from before them. */
@@ -143,7 +150,14 @@ public final class SnapshotReader implements MetaReader {
       return withParent(inode, parent, SnapshotDirectory.cookie(number));
     }
     InodeId primary = new InodeId(inode.parent);
-    if (inode.parentCookie != 0 && known.contains(number, primary)) {
+    if (inode.parentCookie != 0
+        && (isCached(snapshot, primary) || known.contains(number, primary))) {
+      if (cache != null) {
+        cache.add(root(snapshot), primary, number);
+        if (inode.isDirectory()) {
+          cache.add(root(snapshot), inode.id, number);
+        }
+      }
       return withParent(inode, SnapshotIds.of(number, primary), inode.parentCookie);
     }
     InodeId id = SnapshotIds.of(number, inode.id);
@@ -161,6 +175,33 @@ public final class SnapshotReader implements MetaReader {
       return withParent(inode, SnapshotIds.of(number, link.directory()), link.cookie());
     }
     return null;
+  }
+
+  private boolean isCached(SnapshotRecord snapshot, InodeId directory) {
+    return cache != null && cache.has(root(snapshot), directory, snapshot.number());
+  }
+
+  private static InodeId root(SnapshotRecord snapshot) {
+    return SnapshotIds.of(snapshot.number(), snapshot.directory());
+  }
+
+  /**
+   * Skips the ancestors within a snapshot that set nothing. A restore or backup asks for the
+   * settings of every directory, after those of its parent.
+   */
+  InodeId nextWithSettings(InodeId directory) {
+    SnapshotRecord snapshot = SnapshotIds.isVirtual(directory) ? snapshotOf(directory) : null;
+    if (cache == null || snapshot == null) {
+      return directory;
+    }
+    InodeId root = root(snapshot);
+    InodeId at = directory;
+    while (!at.equals(root) && settings(StoredSettings.key(SettingsOwner.of(at))) == null) {
+      InodeId known = cache.settings(root, SnapshotIds.live(at), snapshot.number());
+      at = known != null ? known : new InodeId(new Records(this).require(at).parent);
+    }
+    cache.add(root, SnapshotIds.live(directory), snapshot.number(), at);
+    return at;
   }
 
   private static byte[] withParent(Inode inode, InodeId parent, long cookie) {

@@ -1,5 +1,6 @@
 package io.distfs.rules.query;
 
+import io.distfs.rules.row.Ancestors;
 import io.distfs.rules.row.Inode;
 import io.distfs.rules.row.LinkIndex;
 import io.distfs.rules.row.MetaReader;
@@ -79,18 +80,17 @@ public final class StoredSnapshots {
     List<SnapshotInfo> candidates =
         query.recursive() ? SnapshotTable.listed(SnapshotTable.all(reader)) : of(top);
     Map<InodeId, Boolean> within = new HashMap<>();
+    Records records = new Records(reader, new Ancestors());
     List<SnapshotInfo> page =
         candidates.stream()
             .filter(one -> one.number() > query.after())
-            .filter(one -> within.computeIfAbsent(one.directory(), below -> isWithin(below, top)))
+            .filter(
+                one ->
+                    within.computeIfAbsent(
+                        one.directory(), below -> records.isWithin(records.require(below), top)))
             .limit(Query.PAGE_MAX)
             .toList();
     return new Answer.Snapshots(
         page, SnapshotCounters.read(reader).deleting(), LinkIndex.percent(reader));
-  }
-
-  private boolean isWithin(InodeId directory, InodeId top) {
-    Records records = new Records(reader);
-    return records.isWithin(records.require(directory), top);
   }
 }

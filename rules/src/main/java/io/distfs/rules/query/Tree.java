@@ -108,7 +108,7 @@ public final class Tree {
     InodeId firstLinked = isLinked ? start : null;
     InodeId at = start;
     while (!at.equals(root) && (firstLinked == null || !cache.has(root, at, moves))) {
-      Inode directory = at.equals(InodeId.ROOT) ? null : records.inode(at);
+      Inode directory = at.equals(InodeId.ROOT) ? null : records.ancestor(at);
       if (directory == null) {
         return false;
       }
@@ -127,7 +127,7 @@ public final class Tree {
     boolean hasMetRoot = false;
     InodeId at = start;
     for (int depth = 0; trash != null && depth <= TrashTable.DEPTH_MAX; depth++) {
-      Inode directory = at.equals(InodeId.ROOT) ? null : records.inode(at);
+      Inode directory = at.equals(InodeId.ROOT) ? null : records.ancestor(at);
       if (directory == null || at.equals(trash)) {
         return directory != null && hasMetRoot;
       }

@@ -12,12 +12,22 @@ import io.distfs.shared.id.SessionId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The tables as records: one typed read each. Thread-safe if its reader is. */
+/**
+ * The tables as records: one typed read each. Thread-safe if its reader is, unless it has {@link
+ * Ancestors}.
+ */
 public final class Records {
   private final MetaReader reader;
+  private final @Nullable Ancestors ancestors;
 
   public Records(MetaReader reader) {
+    this(reader, null);
+  }
+
+  /** For work that climbs from many inodes. */
+  public Records(MetaReader reader, @Nullable Ancestors ancestors) {
     this.reader = reader;
+    this.ancestors = ancestors;
   }
 
   public MetaReader reader() {
@@ -29,6 +39,11 @@ public final class Records {
     return value == null ? null : InodeCodec.decode(id, value);
   }
 
+  /** As {@link #inode}, on a climb to the root. The result may be shared: do not change it. */
+  public @Nullable Inode ancestor(InodeId id) {
+    return ancestors == null ? inode(id) : ancestors.get(id, this);
+  }
+
   /** An inode that a request references: ESTALE if it does not exist. */
   public Inode require(InodeId id) {
     Inode inode = inode(id);
@@ -38,10 +53,7 @@ public final class Records {
     return inode;
   }
 
-  /**
-   * Whether {@code ancestor} lies on the way from {@code directory} to the root, or is it. Keeps
-   * none of those on the way: there may be a million.
-   */
+  /** Whether {@code ancestor} lies on the way from {@code directory} to the root, or is it. */
   public boolean isWithin(Inode directory, InodeId ancestor) {
     return isWithin(directory, ancestor, Long.MAX_VALUE);
   }
@@ -55,7 +67,7 @@ public final class Records {
         return false;
       }
       InodeId parent = new InodeId(at.parent);
-      at = inode(parent);
+      at = ancestor(parent);
       if (at == null) {
         throw new CorruptStateException("a directory lies in inode " + parent + ", which is none");
       }

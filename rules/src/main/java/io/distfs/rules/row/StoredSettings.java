@@ -8,6 +8,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
 
 /**
  * Reads {@link Table#SETTINGS}. Thread-safe if its reader is.
@@ -51,6 +52,15 @@ public final class StoredSettings {
 
   /** Walks up the primary entries. An inode without one inherits from its last directory. */
   public EffectiveSettings effective(InodeId id) {
+    return effective(id, UnaryOperator.identity());
+  }
+
+  /**
+   * The same.
+   *
+   * @param skip maps a directory to itself, or to an ancestor below which none sets anything
+   */
+  public EffectiveSettings effective(InodeId id, UnaryOperator<InodeId> skip) {
     Records records = new Records(reader);
     Map<Setting, EffectiveSettings.Value> values = new EnumMap<>(Setting.class);
     Inode at = records.inode(id);
@@ -64,7 +74,7 @@ public final class StoredSettings {
                 }
               });
       // The root, and that of a temporary snapshot, is its own parent.
-      at = at.parent == from.value() ? null : records.inode(new InodeId(at.parent));
+      at = at.parent == from.value() ? null : records.inode(skip.apply(new InodeId(at.parent)));
     }
     return new EffectiveSettings(values);
   }

@@ -1,6 +1,7 @@
 package io.distfs.server.frontend;
 
 import io.distfs.rules.query.NamespaceReader;
+import io.distfs.rules.query.ReachCache;
 import io.distfs.rules.query.Space;
 import io.distfs.rules.query.StateFacts;
 import io.distfs.rules.row.MetaStore;
@@ -39,6 +40,7 @@ public final class QueryService {
   private final LockAdmission locks;
   private final SessionService sessions;
   private final ScopeChecks scopes;
+  private final ReachCache reach = new ReachCache();
 
   /** What a query passes on its way to the state. */
   public record Parts(
@@ -169,7 +171,7 @@ public final class QueryService {
       case Query.RoomFor room -> space.roomFor(room, snapshot);
       case Query.StatFilesystem _, Query.GetUsage _, Query.ListQuotas _ ->
           new NamespaceReader(snapshot).answer(query, space.reportedSpace(snapshot));
-      default -> new NamespaceReader(snapshot).answer(query, NO_SPACE);
+      default -> new NamespaceReader(snapshot, reach).answer(query, NO_SPACE);
     };
   }
 }
