@@ -89,20 +89,16 @@ final class SnapshotRule {
   }
 
   /**
-   * ENOTEMPTY if a directory has snapshots. Temporary ones end instead if the removal was written
-   * behind: they were taken beside a stale mount, whose acknowledged change must not fail.
+   * ENOTEMPTY if a directory has snapshots. From level 17 temporary ones outlive it instead: users
+   * cannot see or delete them, and a stale mount may have written the removal behind.
    */
   static void beforeRemoval(Transition transition, InodeId directory) {
     MetaTransaction transaction = transition.transaction();
-    while (SnapshotTable.hasAny(transaction, directory)) {
-      Refusal.when(
-          transition.level() < Level.SAFE_DEFAULTS
-              || !transition.isPromised()
-              || SnapshotTable.hasNamed(transaction, directory),
-          Errno.ENOTEMPTY);
-      long newest = SnapshotTable.newest(transaction, directory, Long.MAX_VALUE);
-      hide(transaction, SnapshotTable.existing(transaction, newest));
-    }
+    Refusal.when(
+        SnapshotTable.hasAny(transaction, directory)
+            && (transition.level() < Level.SAFE_DEFAULTS
+                || SnapshotTable.hasNamed(transaction, directory)),
+        Errno.ENOTEMPTY);
   }
 
   /** Whether this name in a live directory leads to its snapshots, unless a real entry has it. */

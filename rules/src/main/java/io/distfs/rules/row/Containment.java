@@ -125,8 +125,8 @@ public final class Containment {
   private Frame open(Search search) {
     InodeId id = new InodeId(search.inode);
     Inode inode = new Records(reader).inode(id);
-    long own =
-        inode != null && inode.isDirectory() ? SnapshotTable.newest(reader, id, search.high) : 0;
+    long own = // a temporary snapshot can outlive its directory
+        inode == null || inode.isDirectory() ? SnapshotTable.newest(reader, id, search.high) : 0;
     return new Frame(search, new SnapshotLinks(reader, id, inode, 0), own);
   }
 

@@ -293,7 +293,7 @@ final class SnapshotRulesTest {
   }
 
   @Test
-  void onlyAnAcknowledgedRemovalEndsTheTemporarySnapshotsOfItsDirectory() {
+  void temporarySnapshotsOutliveTheirDirectory() {
     scenario.system(new Mutation.RaiseLevel(Level.SCALE));
     int _ = upkeep();
     Mutation take = new Mutation.TakeSnapshot(home, null);
@@ -301,16 +301,27 @@ final class SnapshotRulesTest {
     InodeId second = SnapshotIds.of(Scenario.granted(scenario.ok(take)), home);
     scenario.ok(scenario.unlink(home, "f"));
     assertThat(removeHomeBehind()).as("as in version 0.4").isEqualTo(Errno.ENOTEMPTY);
-    upgrade();
     scenario.refused(Errno.ENOTEMPTY, scenario.rmdir(ROOT, "home"));
+    upgrade();
     scenario.ok(taking(home, "named"));
     assertThat(removeHomeBehind()).isEqualTo(Errno.ENOTEMPTY);
     scenario.ok(new Mutation.DeleteSnapshot(home, FileName.of("named")));
 
-    assertThat(removeHomeBehind()).isEqualTo(Errno.OK);
+    scenario.ok(scenario.rmdir(ROOT, "home"));
+    long orphans = new StateFacts(scenario.store()).orphanSequence();
+    scenario.ok(new Mutation.ReportHeld(orphans, List.of()));
+    scenario.system(new Mutation.CollectOrphans(1024));
+    assertThat(upkeep()).isPositive();
 
+    assertStale(home);
+    for (InodeId snapshot : List.of(first, second)) {
+      var listing = (Answer.Listing) scenario.ask(new Query.ReadDirectory(snapshot, 0, 10, true));
+      assertThat(listing.entries()).map(entry -> entry.name().toString()).containsExactly("f");
+      assertThat(scenario.ask(new Query.GetSettings(snapshot))).isInstanceOf(Answer.Settings.class);
+    }
+    assertThat(scenario.problems()).isEmpty();
+    scenario.system(new Mutation.ExpireSession(scenario.session()));
     assertStale(first);
-    assertStale(second);
     assertThat(upkeep()).isPositive();
   }
 
@@ -333,12 +344,12 @@ final class SnapshotRulesTest {
 
   @Test
   void aDeepTreeNeedsNoDeepStack() {
-    upgrade();
     InodeId deepest = home;
     scenario.ok(new Mutation.GrantInodes(20_000));
     for (int depth = 0; depth < 20_000; depth++) {
       deepest = scenario.mkdir(deepest, "d");
     }
+    upgrade();
     long snapshot = take(home, "s");
     scenario.create(deepest, "later");
 

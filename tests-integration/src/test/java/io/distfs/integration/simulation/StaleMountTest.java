@@ -203,7 +203,7 @@ class StaleMountTest {
   }
 
   @Test
-  void aTemporarySnapshotYieldsToAnUnsentRemoval(SimulatedNetwork network) {
+  void aTemporarySnapshotDoesNotFailAnUnsentRemoval(SimulatedNetwork network) {
     Cluster cluster = start(network, 3);
     CrowdMember mount = new CrowdMember(cluster, 0, CrowdMember.Type.MOUNT);
     Cluster.sleep(SETTLING);
