@@ -220,6 +220,11 @@ public final class MetadataClient implements AutoCloseable {
     startTicking();
   }
 
+  /** The feature level, or a lower one. */
+  public int level() {
+    return leaders.level();
+  }
+
   /** Internal: see {@link FeatureLevel#requireSupported}. Needs no session. */
   public void requireSupportedLevel() {
     if (leaders.level() < FeatureLevel.LOWEST_SERVED) {

@@ -26,6 +26,9 @@ public interface TreeAccess {
     return null;
   }
 
+  /** The feature level, or a lower one. */
+  int level();
+
   /** Sends one mutation that has to succeed. */
   default Result mutate(Mutation mutation) {
     Outcome outcome = send(List.of(mutation)).getFirst();
@@ -69,6 +72,11 @@ public interface TreeAccess {
       @Override
       public @Nullable Scope scope() {
         return metadata.scope();
+      }
+
+      @Override
+      public int level() {
+        return metadata.level();
       }
 
       @Override

@@ -8,6 +8,8 @@ import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.DirectoryEntry;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.id.SnapshotIds;
+import io.distfs.shared.message.FeatureLevel;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Result;
@@ -33,10 +35,14 @@ final class TreeCopy {
   private final TreeAccess access;
   private final Predicate<Node> isUnchanged;
   private final LongConsumer progress;
+
+  /** Whether a command can fill the directories that it makes, so that depth costs no commits. */
+  private final boolean nests;
+
   private final ArrayDeque<Directory> open = new ArrayDeque<>();
   private final List<Wanted> batch = new ArrayList<>();
   private final List<Wanted> links = new ArrayList<>();
-  private final List<Mutation.CopyAttributes.Pair> attributes = new ArrayList<>();
+  private final List<Attributed> attributes = new ArrayList<>();
   private final Set<InodeId> linkedInBatch = new HashSet<>();
   private final Map<InodeId, InodeId> copyOfLinked = new HashMap<>();
   private final Map<InodeId, InodeId> sourceOfLinked = new HashMap<>();
@@ -44,10 +50,21 @@ final class TreeCopy {
   private BiConsumer<Node, InodeId> onDirectory = (_, _) -> {};
   private long copied;
 
-  private record Wanted(Node source, InodeId directory, FileName name) {}
+  /** A live inode. Until a queued copy is made, the ID of its source stands for it. */
+  private static final class Target {
+    InodeId inode;
+
+    Target(InodeId inode) {
+      this.inode = inode;
+    }
+  }
+
+  private record Wanted(Node source, Target directory, FileName name, Target copy) {}
+
+  private record Attributed(Node source, Target target) {}
 
   /** A directory to fill, and what to do once all its entries are queued. */
-  private record Directory(Entries entries, InodeId target, Runnable then) {}
+  private record Directory(Entries entries, Target target, Runnable then) {}
 
   /**
    * @param isUnchanged whether a file with several links may be linked to again instead of copied
@@ -57,6 +74,7 @@ final class TreeCopy {
     this.access = access;
     this.isUnchanged = isUnchanged;
     this.progress = progress;
+    this.nests = access.level() >= FeatureLevel.SAFE_DEFAULTS;
   }
 
   /** Sets a listener for each directory that is copied, and its copy. */
@@ -70,14 +88,20 @@ final class TreeCopy {
 
   /** Queues a copy of a file or a whole tree. */
   void add(Node source, InodeId directory, FileName name) {
-    Wanted wanted = new Wanted(source, directory, name);
+    add(source, new Target(directory), name);
+  }
+
+  private void add(Node source, Target directory, FileName name) {
+    Wanted wanted = new Wanted(source, directory, name, new Target(source.inode()));
     copied++;
     if (!source.isLinked()) {
       batch.add(wanted);
+      if (nests && source.isDirectory()) {
+        fill(wanted);
+      }
     } else if (copyOfLinked.containsKey(source.inode()) || linkedInBatch.contains(source.inode())) {
       links.add(wanted);
-    } else if (isUnchanged.test(source)
-        && access.send(List.of(link(source.live(), wanted))).getFirst().errno() == Errno.OK) {
+    } else if (isUnchanged.test(source) && linkToLive(wanted)) {
       copyOfLinked.put(source.inode(), source.live());
     } else { // also where the live inode has just lost its last name
       linkedInBatch.add(source.inode());
@@ -86,6 +110,21 @@ final class TreeCopy {
     if (batch.size() + links.size() >= BATCH) {
       flush();
     }
+  }
+
+  private void fill(Wanted directory) {
+    Node source = directory.source();
+    Target copy = directory.copy();
+    open.push(
+        new Directory(
+            new Entries(access, source), copy, () -> attributes.add(new Attributed(source, copy))));
+  }
+
+  private boolean linkToLive(Wanted file) {
+    if (SnapshotIds.isVirtual(file.directory().inode)) {
+      flush();
+    }
+    return access.send(List.of(link(file.source().live(), file))).getFirst().errno() == Errno.OK;
   }
 
   /** A copy is removed again, so further links of its source need a new one. */
@@ -98,12 +137,12 @@ final class TreeCopy {
 
   /** Queues copies of a directory's entries. */
   void addEntries(Node source, InodeId target) {
-    open.push(new Directory(new Entries(access, source), target, () -> {}));
+    open.push(new Directory(new Entries(access, source), new Target(target), () -> {}));
   }
 
   /** Queues a copy of attributes, which is made after all entries queued so far. */
   void addAttributes(Node source, InodeId target) {
-    attributes.add(new Mutation.CopyAttributes.Pair(source.inode(), target));
+    attributes.add(new Attributed(source, new Target(target)));
     noteFlags(source, target);
   }
 
@@ -153,7 +192,13 @@ final class TreeCopy {
           (Result.Advanced)
               access.mutate(
                   new Mutation.CopyAttributes(
-                      attributes.subList(0, Math.min(BATCH, attributes.size()))));
+                      attributes.stream()
+                          .limit(BATCH)
+                          .map(
+                              one ->
+                                  new Mutation.CopyAttributes.Pair(
+                                      one.source().inode(), one.target().inode))
+                          .toList()));
       attributes.subList(0, (int) result.done()).clear();
     }
     progress.accept(copied);
@@ -168,18 +213,20 @@ final class TreeCopy {
                         .map(
                             one ->
                                 new Mutation.CopyNodes.Node(
-                                    one.source().inode(), one.directory(), one.name()))
+                                    one.source().inode(), one.directory().inode, one.name()))
                         .toList()));
     List<Wanted> done = batch.subList(0, (int) result.done());
     long id = result.attributes().inode().value() - done.size();
     for (Wanted wanted : done) {
       Node source = wanted.source();
       InodeId copy = new InodeId(++id);
+      wanted.copy().inode = copy;
       noteFlags(source, copy);
       if (source.isDirectory()) {
         onDirectory.accept(source, copy);
-        open.push(
-            new Directory(new Entries(access, source), copy, () -> addAttributes(source, copy)));
+        if (!nests) {
+          fill(wanted);
+        }
       } else if (source.isLinked()) {
         copyOfLinked.put(source.inode(), copy);
         sourceOfLinked.put(copy, source.inode());
@@ -215,6 +262,6 @@ final class TreeCopy {
   }
 
   private static Mutation link(InodeId inode, Wanted at) {
-    return new Mutation.Link(inode, at.directory(), at.name(), Credentials.ROOT);
+    return new Mutation.Link(inode, at.directory().inode, at.name(), Credentials.ROOT);
   }
 }

@@ -67,7 +67,11 @@ final class MemoryTree implements TreeAccess {
   long sendsLeft = Long.MAX_VALUE;
 
   MemoryTree() {
-    Genesis.format(store, Clusters.ofThree(), Level.HIGHEST);
+    this(Level.HIGHEST);
+  }
+
+  MemoryTree(int level) {
+    Genesis.format(store, Clusters.ofThree(), level);
     namespace = new Namespace(store);
     session =
         ((Result.SessionOpened) system(new Mutation.OpenSession(new UUID(0, 1), ByteString.EMPTY)))
@@ -183,6 +187,11 @@ final class MemoryTree implements TreeAccess {
 
   List<String> problems() {
     return Verifier.problems(store);
+  }
+
+  @Override
+  public int level() {
+    return namespace.level();
   }
 
   @Override

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Diff, clone and restore on the real state machine, against walks of whole trees. */
@@ -104,6 +105,29 @@ class TreeOperationsTest {
     assertThat(tree.image(cloneOf(source))).isEqualTo(tree.image(source));
     assertThat(tree.blocks()).isEqualTo(blocks);
     assertThat(failures).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"16, 1300", "17, 12"})
+  void aDeepTreeIsClonedInFewCommitsWhereTheLevelAllows(int level, int commitsMax) {
+    MemoryTree deep = new MemoryTree(level);
+    InodeId top = deep.make(InodeId.ROOT, "top", FileType.DIRECTORY);
+    deep.set(SettingsOwner.of(InodeId.ROOT), Setting.QUOTA_FILES, 1_000_000);
+    InodeId file = deep.make(top, "f", FileType.REGULAR);
+    InodeId bottom = top;
+    for (int depth = 0; depth < 600; depth++) {
+      bottom = deep.make(bottom, "d", FileType.DIRECTORY);
+    }
+    deep.mutate(new Mutation.Link(file, bottom, FileName.of("f"), ROOT));
+    InodeId source = deep.snapshot(top, "s");
+    long before = deep.commits();
+
+    new TreeClone(deep, InodeId.ROOT, FileName.of("copy")).from(source, _ -> {});
+
+    assertThat(deep.commits() - before).isLessThanOrEqualTo(commitsMax);
+    Node copy = Objects.requireNonNull(Node.lookUp(deep, InodeId.ROOT, FileName.of("copy")));
+    assertThat(deep.image(copy.inode())).isEqualTo(deep.image(source));
+    assertThat(deep.problems()).isEmpty();
   }
 
   private void restoreDespiteInterruption(InodeId wanted, int after) {

@@ -3,6 +3,7 @@ package io.distfs.rules.apply;
 import io.distfs.rules.inode.NewNode;
 import io.distfs.rules.row.Inode;
 import io.distfs.rules.row.Keys;
+import io.distfs.rules.row.Level;
 import io.distfs.rules.row.Limits;
 import io.distfs.rules.row.MetaReader;
 import io.distfs.rules.row.Refusal;
@@ -19,7 +20,9 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SnapshotIds;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Result;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
@@ -33,6 +36,7 @@ final class CopyRule {
 
   private final Transition transition;
   private final MetaReader reader;
+  private final Map<InodeId, InodeId> copies = new HashMap<>();
   private long bytes;
 
   CopyRule(Transition transition) {
@@ -75,7 +79,7 @@ final class CopyRule {
 
   private Inode copyNode(Mutation.CopyNodes.Node node) {
     Inode source = source(node.source());
-    Inode parent = transition.directory(node.directory());
+    Inode parent = transition.directory(copies.getOrDefault(node.directory(), node.directory()));
     Refusal.when(transition.records().dentry(parent.id, node.name()) != null, Errno.EEXIST);
     Directories.checkAdding(parent);
     Refusal.when(transition.counters().nextInode >= SnapshotIds.INODE_MAX, Errno.ENOSPC);
@@ -91,6 +95,9 @@ final class CopyRule {
       copy.nlink = NewNode.EMPTY_DIRECTORY_LINKS;
       copy.nextCookie = DirectoryEntry.FIRST_COOKIE;
       parent.nlink++;
+      if (transition.level() >= Level.SAFE_DEFAULTS) {
+        copies.put(source.id, copy.id);
+      }
     }
     copy.contentVersion = source.contentVersion;
     if (source.allocatedBytes > 0) {

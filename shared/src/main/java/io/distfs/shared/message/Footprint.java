@@ -193,9 +193,7 @@ public record Footprint(
       case Mutation.PurgeSnapshots _, Mutation.IndexLinks _ ->
           noInodes(MutationKind.SNAPSHOT_UPKEEP);
       case Mutation.CopyNodes copy ->
-          copying(
-              copy.nodes().stream().map(Mutation.CopyNodes.Node::directory),
-              copy.nodes().stream().map(node -> new Entry(node.directory(), node.name())).toList());
+          copying(copy.entries().stream().map(Entry::directory), copy.entries());
       case Mutation.CopyAttributes copy ->
           copying(copy.pairs().stream().map(Mutation.CopyAttributes.Pair::target), List.of());
       case Mutation.PlaceBlocks _ -> noInodes(MutationKind.PLACE_BLOCKS);

@@ -17,6 +17,7 @@ import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.id.SessionId;
+import io.distfs.shared.id.SnapshotIds;
 import io.distfs.shared.key.KeyId;
 import io.distfs.shared.key.Scope;
 import io.distfs.shared.setting.Setting;
@@ -528,7 +529,19 @@ public sealed interface Mutation {
       nodes = List.copyOf(nodes);
     }
 
-    /** An inode in a snapshot, and the free name that its copy gets. */
+    /** The entries that are added to directories which exist already. */
+    List<Footprint.Entry> entries() {
+      return nodes.stream()
+          .filter(node -> !SnapshotIds.isVirtual(node.directory))
+          .map(node -> new Footprint.Entry(node.directory, node.name))
+          .toList();
+    }
+
+    /**
+     * An inode in a snapshot, and the free name that its copy gets.
+     *
+     * @param directory from feature level 17 also the source of an earlier node, for its copy
+     */
     public record Node(InodeId source, InodeId directory, FileName name) {}
   }
 

@@ -73,10 +73,7 @@ final class MutationNeeds {
       case Mutation.PunchHole punch -> Need.of(punch.inode(), Access.WRITE);
       // A copy keeps its owner and its set-ID bits, as only root's would.
       case Mutation.CopyNodes copy ->
-          Need.ofEntries(
-                  copy.nodes().stream()
-                      .map(node -> new Entry(node.directory(), node.name()))
-                      .toList())
+          Need.ofEntries(copy.entries())
               .and(
                   copy.nodes().stream().map(Mutation.CopyNodes.Node::source).toList(),
                   Access.ADMINISTER)
