@@ -51,6 +51,7 @@ final class Mutator {
   private final ClientClock clock;
   private final Prediction prediction;
   private final QuotaAllowance allowance;
+  private final DepthAllowance depth = new DepthAllowance();
 
   Mutator(
       MetadataClient metadata,
@@ -199,7 +200,7 @@ final class Mutator {
     checkFence(template);
     long now = clock.nanos();
     Function<InodeId, Effect> predicted = prediction.ofCreation(template, clock.now());
-    if (predicted == null || !allowance.admitsCreation()) {
+    if (predicted == null || !depth.admits(template) || !allowance.admitsCreation()) {
       return null;
     }
     AtomicReference<@Nullable Effect> made = new AtomicReference<>();
@@ -214,6 +215,7 @@ final class Mutator {
       return null;
     }
     allowance.created(queued.mutation());
+    depth.created(queued.mutation());
     return apply(Objects.requireNonNull(made.get()), MetadataCache.Source.PREDICTION, now);
   }
 

@@ -26,6 +26,7 @@ final class MakeNodeRule {
     boolean directory = type == FileType.DIRECTORY;
     Inode node = node(transition, wish, type, parent);
     if (directory) {
+      transition.depths().check(transition, parent, node);
       parent.nlink++;
     }
     Directories.add(transition, parent, wish.name(), node);

@@ -1,7 +1,6 @@
 package io.distfs.rules.apply;
 
 import io.distfs.rules.query.NamespaceReader;
-import io.distfs.rules.query.QuotaIndex;
 import io.distfs.rules.query.ReachCache;
 import io.distfs.rules.row.Applied;
 import io.distfs.rules.row.AuditRow;
@@ -42,7 +41,7 @@ public final class Namespace {
 
   private final MetaStore store;
   private final HotRecords hot;
-  private final QuotaIndex quotaIndex = new QuotaIndex();
+  private final Transition.Caches caches = new Transition.Caches();
   private final ReachCache reach = new ReachCache();
   private QuotaRecalls quotaRecalls = QuotaRecalls.NONE;
   private Containment containment;
@@ -118,7 +117,7 @@ public final class Namespace {
     }
     Timestamp now = timeAfter(before.time(), time);
     containment = containment.refreshed();
-    Transition transition = new Transition(transaction, now, cluster, containment, quotaIndex);
+    Transition transition = new Transition(transaction, now, cluster, containment, caches);
     // Births are needed until the last purge: without them, former and new entries could form
     // cycles.
     if (containment.counters().stored() > 0) {

@@ -7,7 +7,7 @@ import java.util.List;
  * The write leases that quotas need back after a log entry. A hint for the leader, not state.
  *
  * @param all whether limits have changed, so that any lease may lie under a tight quota
- * @param inodes changed under a tight quota, or where their session's scope permits no write lease
+ * @param inodes changed under a tight quota, or where a scope or the depth permits no write lease
  */
 public record QuotaRecalls(boolean all, List<InodeId> inodes) {
   /** No lease is affected. */

@@ -48,12 +48,14 @@ public final class Transition {
   private final Records records;
   private final UsageLedger usage;
   private final QuotaRule quotas;
+  private final DepthRule depths;
   private final Containment containment;
   private final Timestamp now;
   private ClusterMap cluster;
   private final int level;
   private final Map<InodeId, Inode> inodes = new HashMap<>();
   private final List<Inode> dirty = new ArrayList<>();
+  private final List<InodeId> unleasable = new ArrayList<>();
   private final Map<InodeId, Long> churn = new HashMap<>();
   private final List<DataEvent> events = new ArrayList<>();
   private final List<AuditRow> audited = new ArrayList<>();
@@ -72,17 +74,24 @@ public final class Transition {
   private @Nullable PrimaryLinks primaries;
   private ScopeGuard scope = ScopeGuard.NONE;
 
+  /** What one entry has found out for the next. Exact, so they never affect the state. */
+  public static final class Caches {
+    private final QuotaIndex quotas = new QuotaIndex();
+    private final DepthRule depths = new DepthRule();
+  }
+
   public Transition(
       MetaTransaction transaction,
       Timestamp now,
       ClusterMap cluster,
       Containment containment,
-      QuotaIndex quotaIndex) {
+      Caches caches) {
+    this.depths = caches.depths;
     this.containment = containment;
     this.transaction = transaction;
     this.records = new Records(transaction, ancestors);
-    this.usage = new UsageLedger(transaction, quotaIndex);
-    this.quotas = new QuotaRule(records, quotaIndex);
+    this.usage = new UsageLedger(transaction, caches.quotas);
+    this.quotas = new QuotaRule(records, caches.quotas);
     this.now = now;
     this.cluster = cluster;
     this.level = records.level();
@@ -100,6 +109,10 @@ public final class Transition {
 
   QuotaRule quotas() {
     return quotas;
+  }
+
+  DepthRule depths() {
+    return depths;
   }
 
   /** That of the command at work. */
@@ -193,6 +206,11 @@ public final class Transition {
       written.add(inode);
       scope.written(inode);
     }
+  }
+
+  /** The command at work leaves its session no write lease on this inode. */
+  void withholdLease(Inode inode) {
+    unleasable.add(inode.id);
   }
 
   /** Those that were changed since, in order. */
@@ -325,7 +343,7 @@ public final class Transition {
   void commit(BooleanSupplier isExempt) {
     // The leader grants write leases only on what is noted as written. A flush has them already.
     Set<InodeId> withheld = account(isExempt);
-    List<InodeId> unleasable = scope.unleasable(dirty);
+    unleasable.addAll(scope.unleasable(dirty));
     quotas.recall(unleasable);
     cutsBefore += cuts;
     for (Inode inode : dirty) {
@@ -352,6 +370,7 @@ public final class Transition {
       events.add(new DataEvent.Moved(inode.id, inode.formerParent));
       if (inode.isDirectory()) {
         ScopeState.countMove(transaction);
+        depths.directoryMoved();
       }
     }
   }
@@ -484,6 +503,7 @@ public final class Transition {
   private void forget() {
     inodes.clear();
     dirty.clear();
+    unleasable.clear();
     trashGuard = null;
     primaries = null;
   }

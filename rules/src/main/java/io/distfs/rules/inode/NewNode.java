@@ -21,6 +21,9 @@ public final class NewNode {
   /** {@code st_nlink} of an empty directory: its name, and "." in it. */
   public static final int EMPTY_DIRECTORY_LINKS = 2;
 
+  /** How many levels of directories a client nests without waiting for the servers. */
+  public static final int LEVELS_AHEAD_MAX = 256;
+
   private static final int SET_GID = 02000;
   private static final int GROUP_EXECUTE = 0010;
   private static final int PERMISSIONS = 07777;

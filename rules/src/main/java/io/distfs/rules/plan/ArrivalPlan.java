@@ -2,7 +2,6 @@ package io.distfs.rules.plan;
 
 import io.distfs.rules.apply.Transition;
 import io.distfs.rules.apply.TrashArrival;
-import io.distfs.rules.query.QuotaIndex;
 import io.distfs.rules.row.Containment;
 import io.distfs.rules.row.Keys;
 import io.distfs.rules.row.MetaReader;
@@ -47,7 +46,7 @@ final class ArrivalPlan {
             records.applied().time(),
             records.clusterMap(),
             new Containment(reader),
-            new QuotaIndex());
+            new Transition.Caches());
     this.arrival = new TrashArrival(scratch);
   }
 

@@ -41,6 +41,9 @@ public final class Limits {
    */
   public static final int RENAME_DEPTH_MAX = 32_768;
 
+  /** How far below the root mkdir works; a path of Windows has at most as many names. */
+  public static final int DEPTH_MAX = 16_384;
+
   /** Greatest number of open grants of one kind of a session. */
   public static final int GRANTS_MAX = 64;
 

@@ -2,7 +2,6 @@ package io.distfs.rules.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distfs.rules.query.QuotaIndex;
 import io.distfs.rules.row.Containment;
 import io.distfs.rules.row.Keys;
 import io.distfs.rules.row.MetaTransaction;
@@ -60,7 +59,7 @@ class RenameRuleTest {
             scenario.now(),
             Clusters.ofThree(),
             new Containment(scenario.store()),
-            new QuotaIndex());
+            new Transition.Caches());
     assertThat(transition.records().isWithin(transition.directory(to), ROOT)).isTrue();
 
     transaction.delete(Table.INODE, Keys.of(above));
