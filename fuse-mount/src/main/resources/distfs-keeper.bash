@@ -3,8 +3,8 @@
 # Standard input brings this script and then the daemon's words, and ends when the daemon's last thread does.
 # Descriptors 4 and 5 are the FUSE device and the mount state.
 
-trap '' HUP INT QUIT TERM # here: bash cannot reset for a successor what it was started ignoring
-[[ $restarts == IF_STUCK ]] || exec 2>/dev/null
+trap '' HUP INT PIPE QUIT TERM # here: bash cannot reset for a successor what it was started ignoring
+[[ -z $log ]] || exec 2>/dev/null # without a log file, a successor logs where its predecessor did
 
 is_stuck() {
   local state
@@ -39,9 +39,9 @@ restart() {
       [[ $restarts == ALWAYS ]] || is_stuck || exit # the supervisor sees the daemon's exit
     fi
     exec 7< <(
-      trap - INT QUIT TERM
+      trap - INT PIPE QUIT TERM
       unset NOTIFY_SOCKET
-      export LISTEN_PID=$BASHPID LISTEN_FDS=2 LISTEN_FDNAMES=device:state DISTFS_KEEPER=1
+      export LISTEN_PID=$BASHPID LISTEN_FDS=2 LISTEN_FDNAMES=device:state DISTFS_KEEPER=$restarts
       [[ ! -w $log ]] || exec 2>>"$log"
       exec "${successor[@]}" </dev/null 3>&4 4>&5 5>&- 6>&- 7>&-
     )

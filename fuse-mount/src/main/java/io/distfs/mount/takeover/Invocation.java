@@ -1,6 +1,7 @@
 package io.distfs.mount.takeover;
 
 import io.distfs.mount.point.ChildProcess;
+import io.distfs.mount.point.KillWatch;
 import io.distfs.mount.state.MountState;
 import io.distfs.mount.state.RecordedSettings;
 import io.distfs.shared.error.FsException;
@@ -23,6 +24,9 @@ public final class Invocation {
   public static final String TAKE_OVER = "--take-over";
 
   private static final String PREDECESSOR = "predecessor";
+
+  /** The variable in which a watchdog gives its successor its {@link KillWatch.Restarts}. */
+  private static final String WATCHDOG = "DISTFS_KEEPER";
 
   private final List<String> arguments;
   private final Map<String, Integer> passed = new HashMap<>();
@@ -59,7 +63,18 @@ public final class Invocation {
 
   /** Whether a dead daemon's watchdog has started it, and waits for its ready line. */
   public boolean isByWatchdog() {
-    return isSuccessor() && System.getenv("DISTFS_KEEPER") != null;
+    return isSuccessor() && System.getenv(WATCHDOG) != null;
+  }
+
+  /** Whether a watchdog has started it only to fill in until the supervisor starts a daemon. */
+  boolean isInterim() {
+    return isByWatchdog() && !KillWatch.Restarts.ALWAYS.name().equals(System.getenv(WATCHDOG));
+  }
+
+  /** Whether all processes of its container or systemd service end when this one does. */
+  boolean isMainProcess() {
+    long pid = ProcessHandle.current().pid();
+    return pid == 1 || Long.toString(pid).equals(System.getenv("SYSTEMD_EXEC_PID"));
   }
 
   /** Passes the cause of a failed start to the daemon that has started this process, if one has. */

@@ -1,5 +1,8 @@
 package io.distfs.mount.takeover;
 
+import io.distfs.client.call.Waiting;
+import io.distfs.client.clock.ClientClock;
+import io.distfs.client.clock.Deadline;
 import io.distfs.client.vfs.ResumableClient;
 import io.distfs.mount.point.MountPoint;
 import io.distfs.mount.state.MountState;
@@ -41,12 +44,27 @@ public sealed interface Predecessor permits LivePredecessor, DeadPredecessor {
       }
       kept.close(); // only bind mounts are left of it, and the caller counts on this path
     }
-    MountPoint.removeDead(point);
-    LocalMount left = RunningDaemon.mountAt(point);
-    if (left != null) {
-      throw RunningDaemon.absent(left);
+    return awaitDaemon(point, wait);
+  }
+
+  /** A supervisor restarts a killed daemon while that one's keeper is starting a successor too. */
+  private static @Nullable Predecessor awaitDaemon(Path point, Duration wait) {
+    Deadline deadline = Deadline.in(ClientClock.system(), wait);
+    while (true) {
+      MountPoint.removeDead(point);
+      LocalMount mount = RunningDaemon.mountAt(point);
+      if (mount == null) {
+        return null;
+      }
+      MessageChannel daemon = RunningDaemon.connect(mount);
+      if (daemon != null) {
+        return LivePredecessor.greet(daemon, wait);
+      }
+      if (deadline.passed()) {
+        throw RunningDaemon.absent(mount);
+      }
+      Waiting.pause(RunningDaemon.POLL_INTERVAL);
     }
-    return null;
   }
 
   /** The descriptor of the FUSE device. */

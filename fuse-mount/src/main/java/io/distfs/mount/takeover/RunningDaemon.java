@@ -18,6 +18,8 @@ public final class RunningDaemon {
   /** What the daemon's steps may add to the time that it was given. */
   private static final Duration GRACE = MessageChannel.STEP_MAX.multipliedBy(5);
 
+  static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+
   private static final Logger LOG = LoggerFactory.getLogger(RunningDaemon.class);
 
   private RunningDaemon() {}

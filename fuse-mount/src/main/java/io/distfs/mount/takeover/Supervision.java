@@ -56,13 +56,26 @@ public final class Supervision {
     return invocation;
   }
 
+  /** Whether another process holds the descriptors of a transferable mount if this one dies. */
+  public boolean hasKeeper() {
+    return store != null || startsSuccessors();
+  }
+
+  /** Whether the watchdog is the keeper. */
+  private boolean startsSuccessors() {
+    return keeper.isOn()
+        && store == null
+        && Invocation.launcher() != null
+        && !(inForeground && (invocation.isInterim() || invocation.isMainProcess()));
+  }
+
   @Nullable DescriptorStore store() {
     return store;
   }
 
   /** A daemon that a watchdog has started only fills in until the supervisor starts its own. */
   boolean leavesOnSignal() {
-    return keeper.socket() != null || (inForeground && invocation.isByWatchdog());
+    return keeper.socket() != null || (inForeground && invocation.isInterim());
   }
 
   /** Kubernetes would restart a daemon that exits, and that one would take the mount back. */
@@ -72,13 +85,11 @@ public final class Supervision {
 
   KillWatch.Plan watchPlan(Descriptors descriptors) {
     String launcher = Invocation.launcher();
-    if (launcher == null
-        || !keeper.isOn()
-        || (inForeground && store == null && !invocation.isByWatchdog())) {
+    if (launcher == null || !(hasKeeper() || invocation.isInterim())) {
       return KillWatch.Plan.ABORT;
     }
     return new KillWatch.Plan(
-        store == null && !inForeground ? KillWatch.Restarts.ALWAYS : KillWatch.Restarts.IF_STUCK,
+        startsSuccessors() ? KillWatch.Restarts.ALWAYS : KillWatch.Restarts.IF_STUCK,
         invocation.successorCommand(launcher),
         descriptors.list(),
         log == null || log.startsWith(point) ? null : log,
@@ -92,7 +103,8 @@ public final class Supervision {
   }
 
   ChildProcess spawnSuccessor(String launcher, DescriptorSocket toDaemon) {
-    if (inForeground && manager.socket() == null) {
+    boolean isDetached = invocation.isSuccessor() && startsSuccessors();
+    if (inForeground && manager.socket() == null && !isDetached) {
       throw new FsException(
           Errno.EBUSY,
           "the daemon runs with --foreground, and its supervisor would see it exit; have the supervisor start 'distfs-mount --take-over' instead");

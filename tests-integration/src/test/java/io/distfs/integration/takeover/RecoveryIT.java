@@ -106,6 +106,35 @@ final class RecoveryIT {
     }
   }
 
+  @Test
+  void aForegroundMountOutlivesItsDaemonAndReturnsToItsSupervisor() throws IOException {
+    try (KeptMount kept = KeptMount.of(cluster, folder, "")) {
+      kept.run(
+          """
+          supervise() {
+            distfs-mount $M -f --take-over --servers $servers -o suid,dev --pid-file $D/mount.pid &>>$D/mount.log 7>&- &
+            daemon=$!
+            await grep -qx $daemon $D/mount.pid
+          }
+          supervise
+          exec 7>$M/supervised
+          echo 1 >&7
+          sync $M/supervised
+          kill -KILL $daemon
+          wait $daemon || (($? == 137))
+          supervise # at once: the keeper's successor does not serve yet
+          grep 'recovering its mount' $D/mount.log
+          echo 2 >&7
+          exec 7>&-
+          kill $daemon
+          wait $daemon
+          fails '' findmnt $M
+          [[ $(xargs <%s) == '1 2' ]]
+          """
+              .formatted(other.path("supervised")));
+    }
+  }
+
   @Tag("full")
   @Test
   void theFifthDeathInAMinuteEndsTheMount() throws IOException {
