@@ -100,6 +100,8 @@ public record CloseOrder(boolean awaitsAll, @Nullable InodeId resized, @Nullable
           Mutation.ExpireLeases _,
           Mutation.RaiseOrphanFloor _,
           Mutation.ResumeSession _,
+          Mutation.AdoptSession _,
+          Mutation.Redo _,
           Mutation.SetSessionMode _,
           Mutation.CountUsage _ ->
           throw unordered(mutation);

@@ -37,6 +37,7 @@ final class Told {
       case Result.Appended appended -> add(told, appended.attributes(), null);
       case Result.Advanced advanced -> add(told, advanced.attributes(), null);
       case Result.Parts _,
+          Result.Adopted _,
           Result.None _,
           Result.SessionOpened _,
           Result.Granted _,

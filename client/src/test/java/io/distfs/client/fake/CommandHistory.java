@@ -44,6 +44,11 @@ final class CommandHistory {
       for (int i = 0; i < parts.outcomes().size(); i++) {
         noteChange(by, together.parts().get(i).mutation(), parts.outcomes().get(i));
       }
+    } else if (mutation instanceof Mutation.Redo redo
+        && outcome.result() instanceof Result.Parts parts) {
+      for (int i = 0; i < parts.outcomes().size(); i++) {
+        noteChange(by, redo.steps().get(i).mutation(), parts.outcomes().get(i));
+      }
     } else if (outcome.errno() == Errno.OK || outcome.result() instanceof Result.LockDenied) {
       applied.add(mutation);
       if (mutation instanceof Mutation.ReportHeld report) {

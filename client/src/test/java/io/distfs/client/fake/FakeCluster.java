@@ -214,6 +214,15 @@ public class FakeCluster implements ServerCalls {
     }
   }
 
+  /** Ends every session as an administrator does, so that none can be adopted. */
+  public void evictSessions() {
+    synchronized (lock) {
+      for (SessionIdentity one : state.facts().sessions()) {
+        Outcome _ = apply(Command.system(new Mutation.ExpireSession(one.session(), true)));
+      }
+    }
+  }
+
   /** Locks granted on an inode. */
   public List<HeldLock> locks(InodeId inode) {
     synchronized (lock) {
@@ -353,7 +362,9 @@ public class FakeCluster implements ServerCalls {
             new Command(command.session(), command.sequence(), command.lowestOpen(), mutation));
     history.note(command, outcome);
     waits.applied(command, outcome);
-    if (mutation instanceof Mutation.CloseSession || mutation instanceof Mutation.ExpireSession) {
+    if (mutation instanceof Mutation.CloseSession
+        || mutation instanceof Mutation.ExpireSession
+        || mutation instanceof Mutation.AdoptSession) {
       leases.retain(state.facts()::hasSession);
     }
     return outcome;

@@ -76,6 +76,14 @@ final class Obstacles {
                   .toList(),
               together.flush(),
               together.over());
+      case Mutation.Redo redo ->
+          new Mutation.Redo(
+              redo.steps().stream()
+                  .map(
+                      step ->
+                          new Mutation.Redo.Step(
+                              step.time(), inPlaceOf(step.mutation()), step.unchanged()))
+                  .toList());
       default -> mutation;
     };
   }

@@ -38,6 +38,7 @@ final class AuditSubjects {
   static @Nullable AuditSubject of(Transition transition, Mutation mutation) {
     return switch (mutation) {
       case Mutation.Together _,
+          Mutation.Redo _,
           Mutation.WriteData _,
           Mutation.MakeNode _,
           Mutation.Unlink _,
@@ -69,6 +70,7 @@ final class AuditSubjects {
           Mutation.CloseSession _,
           Mutation.ExpireSession _,
           Mutation.ResumeSession _,
+          Mutation.AdoptSession _,
           Mutation.SetSessionMode _,
           Mutation.GrantInodes _,
           Mutation.GrantBlocks _,

@@ -15,6 +15,7 @@ import io.distfs.shared.id.SessionId;
 import io.distfs.shared.id.SnapshotIds;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Result;
+import java.util.List;
 
 /** Ranges of ids for sessions to draw from, so that a command can name what is not yet made. */
 final class GrantRule {
@@ -54,6 +55,12 @@ final class GrantRule {
     }
     store(transition, after);
     return new Result.Granted(range.first(), range.count());
+  }
+
+  /** Gives the session inode IDs that an ended one has not used. */
+  static void adoptInodes(Transition transition, List<Grants.Range> ranges) {
+    Grants open = transition.records().grants(transition.session().session());
+    store(transition, open.withAdoptedInodes(ranges));
   }
 
   /** Takes an inode id out of the session's grants: ascending, so none is used twice. */

@@ -19,6 +19,7 @@ import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.id.ClusterId;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.id.SessionId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -89,6 +90,14 @@ public final class Renewal {
             new MetaStore.Change(Table.META, Keys.META_SERVER_STATES, null),
             new MetaStore.Change(Table.META, Keys.META_LOG_ENDS, null))); // logs begin anew
     store.write(changes);
+  }
+
+  /**
+   * Whether a session was opened before the last renewal. The state may then lack commands that it
+   * saw committed. Each renewal moves the IDs of sessions on by {@link #NUMBERS_SKIPPED}.
+   */
+  static boolean isOfFormerCluster(Records records, SessionId session) {
+    return session.value() / NUMBERS_SKIPPED < records.formerClusters().size();
   }
 
   /** Whose place the one that is left has, or was about to take, does not come back. */

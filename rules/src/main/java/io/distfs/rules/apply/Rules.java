@@ -56,7 +56,9 @@ final class Rules {
       case Mutation.OpenSession wish -> Sessions.open(transition, wish, null);
       case Mutation.OpenBoundSession wish -> Sessions.open(transition, wish.open(), wish.key());
       case Mutation.CloseSession _ -> Sessions.close(transition, command.session());
-      case Mutation.ExpireSession wish -> Sessions.close(transition, wish.expired());
+      case Mutation.ExpireSession wish -> TombstoneRule.expire(transition, wish);
+      case Mutation.AdoptSession adopt -> TombstoneRule.adopt(transition, adopt);
+      case Mutation.Redo redo -> RedoRule.redo(transition, command, redo);
       case Mutation.GrantInodes wish -> GrantRule.grantInodes(transition, wish);
       case Mutation.GrantBlocks wish -> GrantRule.grantBlocks(transition, wish);
       case Mutation.ReportHeld wish -> Orphans.reportHeld(transition, wish);

@@ -88,6 +88,11 @@ final class ScopeGuard {
     };
   }
 
+  /** OK, or why the scope does not permit the step. */
+  Errno check(Mutation.Redo.Step step) {
+    return confined == null ? Errno.OK : confined.rule().check(Need.of(step));
+  }
+
   /** The command releases a write lease, but may itself still flush under it. */
   void beforeRelease(SessionId session, long sequence) {
     Written row =

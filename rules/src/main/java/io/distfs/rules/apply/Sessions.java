@@ -16,6 +16,7 @@ import io.distfs.rules.row.SessionIdentity;
 import io.distfs.rules.row.SessionState;
 import io.distfs.rules.row.SessionTerm;
 import io.distfs.rules.row.Table;
+import io.distfs.rules.row.TombstoneQueue;
 import io.distfs.rules.row.Written;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.id.SessionId;
@@ -44,6 +45,9 @@ final class Sessions {
     }
     Counters counters = transition.counters();
     Refusal.when(counters.sessions >= Limits.SESSIONS_MAX, Errno.ENFILE);
+    if (transition.level() >= Level.SAFE_DEFAULTS) {
+      TombstoneQueue.purge(transaction, transition.now());
+    }
     SessionId session = new SessionId(counters.nextSession++);
     counters.sessions++;
     transaction.put(Table.META, nonceKey, NumberCodec.encode(session.value()));

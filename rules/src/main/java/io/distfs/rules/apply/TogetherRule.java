@@ -37,20 +37,12 @@ final class TogetherRule {
     }
     transition.noteWritten();
     for (Mutation.Together.Part part : wish.parts()) {
-      SessionState before = transition.session();
       transition.begin();
       transition.at(part.time());
       if (wish.flush()) {
         transition.promise();
       }
-      Outcome outcome =
-          Pipeline.outcome(
-              transition,
-              new Command(by, command.sequence(), command.lowestOpen(), part.mutation()));
-      if (outcome.errno() != Errno.OK) {
-        transition.setSession(before); // with the ids it had used
-      }
-      outcomes.add(outcome);
+      outcomes.add(applyPart(transition, command, part.mutation()));
     }
     transition.begin();
     Set<InodeId> written = transition.takeWritten();
@@ -59,6 +51,18 @@ final class TogetherRule {
     }
     wish.over().forEach(sequence -> Written.forget(transition.transaction(), by, sequence));
     return new Result.Parts(outcomes);
+  }
+
+  /** Applies one change of a command that has several, after {@link Transition#begin}. */
+  static Outcome applyPart(Transition transition, Command whole, Mutation part) {
+    SessionState before = transition.session();
+    Outcome outcome =
+        Pipeline.outcome(
+            transition, new Command(whole.session(), whole.sequence(), whole.lowestOpen(), part));
+    if (outcome.errno() != Errno.OK) {
+      transition.setSession(before); // with the ids it had used
+    }
+    return outcome;
   }
 
   /** Who knows an inode by an older version would go on from something that is not so. */

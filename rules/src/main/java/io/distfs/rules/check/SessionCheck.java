@@ -42,6 +42,7 @@ import java.util.UUID;
 final class SessionCheck {
   private final Inspection inspection;
   private final Records records;
+  private final TombstoneCheck tombstones;
   private final Tally outcomes = new Tally();
   private final Tally holders = new Tally();
   private final List<Grants.Range> inodeGrants = new ArrayList<>();
@@ -52,11 +53,13 @@ final class SessionCheck {
   SessionCheck(Inspection inspection) {
     this.inspection = inspection;
     this.records = inspection.records();
+    this.tombstones = new TombstoneCheck(inspection);
   }
 
   void run() {
     inspection.each(Table.OUTCOME, this::outcome);
     inspection.each(Table.SESSION, this::entry);
+    tombstones.finish();
     inspection.compare("number of sessions", inspection.counters().sessions, sessions);
     inspection.compare("number of session identities", sessions, identities);
     checkDisjoint("inode", inodeGrants, inspection.counters().nextInode);
@@ -102,6 +105,9 @@ final class SessionCheck {
       case Keys.SESSION_MODE_TAG -> mode(session, NumberCodec.decode(value));
       case Keys.SESSION_LATE_TAG, Keys.SESSION_MISSED_TAG -> lateWriter(session, value);
       case Keys.SESSION_READER_TAG -> staleReader(session);
+      case Keys.SESSION_TOMBSTONE_TAG ->
+          inodeGrants.addAll(tombstones.tombstone(session, value).inodes());
+      case Keys.SESSION_TOMBSTONE_QUEUE_TAG -> tombstones.queued(Keys.numberAt(key, 1));
       case Keys.SESSION_OF_KEY_TAG -> ofKey(key, value);
       case Keys.SESSION_REVOKED_TAG -> revoked(session, DelegationRow.decode(key, value));
       default -> throw new CorruptStateException("unknown kind of record " + key[0]);

@@ -22,6 +22,7 @@ import io.distfs.rules.row.SessionIdentity;
 import io.distfs.rules.row.SessionState;
 import io.distfs.rules.row.SessionTerm;
 import io.distfs.rules.row.Table;
+import io.distfs.rules.row.Tombstone;
 import io.distfs.rules.row.Written;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.fs.BlockInfo;
@@ -196,6 +197,11 @@ public final class StateFacts {
   /** Whether the session lives. */
   public boolean hasSession(SessionId session) {
     return records.session(session) != null;
+  }
+
+  /** Whether an expired session has left a {@link Tombstone}, whatever its age. */
+  public boolean hasTombstone(SessionId session) {
+    return Tombstone.read(records.reader(), session) != null;
   }
 
   /** Whether the session may have read leases: it takes leases, and they have not expired. */

@@ -1,6 +1,7 @@
 package io.distfs.rules.row;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +49,26 @@ public record Grants(List<Range> inodes, List<Range> blocks) {
     return new Grants(open, blocks);
   }
 
+  /** The inode IDs that are above the highest used one. */
+  public List<Range> unusedInodes(long used) {
+    List<Range> unused = new ArrayList<>();
+    for (Range range : inodes) {
+      long first = Math.max(range.first(), used + 1);
+      if (first < range.end()) {
+        unused.add(new Range(first, (int) (range.end() - first)));
+      }
+    }
+    return unused;
+  }
+
+  /** With another session's ranges of inodes, or the lowest of them if not all fit. */
+  public Grants withAdoptedInodes(List<Range> adopted) {
+    List<Range> open = new ArrayList<>(inodes);
+    adopted.stream().limit(Limits.GRANTS_MAX - inodes.size()).forEach(open::add);
+    open.sort(Comparator.comparingLong(Range::first));
+    return new Grants(open, blocks);
+  }
+
   /** Without the oldest range of inodes. */
   public Grants withoutOldestInodes() {
     return new Grants(inodes.subList(1, inodes.size()), blocks);
@@ -85,14 +106,14 @@ public record Grants(List<Range> inodes, List<Range> blocks) {
     return null;
   }
 
-  private static void write(ValueWriter out, List<Range> ranges) {
+  static void write(ValueWriter out, List<Range> ranges) {
     out.i32(ranges.size());
     for (Range range : ranges) {
       out.i64(range.first()).i32(range.count());
     }
   }
 
-  private static List<Range> read(ValueReader in) {
+  static List<Range> read(ValueReader in) {
     int count = in.count(Limits.GRANTS_MAX);
     List<Range> ranges = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {

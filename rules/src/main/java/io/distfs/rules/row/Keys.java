@@ -87,6 +87,8 @@ public final class Keys {
   public static final int SESSION_UPLOAD_TAG = 13;
   public static final int SESSION_EXPIRED_TAG = 14;
   public static final int SESSION_OF_KEY_TAG = 15;
+  public static final int SESSION_TOMBSTONE_TAG = 16;
+  public static final int SESSION_TOMBSTONE_QUEUE_TAG = 17;
 
   private Keys() {}
 

@@ -32,6 +32,12 @@ public final class Limits {
   /** Greatest number of live sessions. */
   public static final int SESSIONS_MAX = 4096;
 
+  /** Tombstones of expired sessions; the oldest makes room. All sessions can expire twice. */
+  public static final int TOMBSTONES_MAX = 2 * SESSIONS_MAX;
+
+  /** How long after its expiry a session can be adopted. */
+  public static final int TOMBSTONE_SECONDS = 24 * 60 * 60;
+
   /** Greatest length of what a client says of itself. */
   public static final int CLIENT_BYTES_MAX = 1024;
 

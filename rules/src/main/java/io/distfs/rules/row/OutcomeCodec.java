@@ -3,6 +3,7 @@ package io.distfs.rules.row;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.id.SessionId;
+import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Result;
 import java.util.ArrayList;
@@ -33,6 +34,7 @@ public final class OutcomeCodec {
   private static final int NODE_WITH_XATTRS = 10;
   private static final int PARTS = 18;
   private static final int ONE_PART = 19;
+  private static final int ADOPTED = 20;
 
   private OutcomeCodec() {}
 
@@ -82,6 +84,7 @@ public final class OutcomeCodec {
         out.u8(LOCK_DENIED);
         LockRow.write(out, denied.holder());
       }
+      case Result.Adopted adopted -> writeAdopted(out.u8(ADOPTED), adopted);
       case Result.Parts parts when parts.outcomes().size() == 1 ->
           out.u8(ONE_PART).rest(encode(parts.outcomes().getFirst()));
       case Result.Parts parts -> { // what each did is known to whoever made them
@@ -116,11 +119,26 @@ public final class OutcomeCodec {
       case COLLECTED -> new Result.Collected(in.i32(), in.u8() != 0);
       case OUT_OF_ORDER -> new Result.OutOfOrder(in.i64());
       case SESSION_GONE -> new Result.SessionGone(new SessionId(in.i64()));
+      case ADOPTED -> readAdopted(in);
       case PARTS -> readParts(in);
       case ONE_PART -> new Result.Parts(List.of(decode(in.rest())));
       case LOCK_DENIED -> new Result.LockDenied(LockRow.read(in));
       default -> throw new CorruptStateException("outcome of unknown kind " + kind);
     };
+  }
+
+  static void writeAdopted(ValueWriter out, Result.Adopted adopted) {
+    out.i64(adopted.lastApplied()).i32(adopted.refused().size());
+    adopted.refused().forEach(out::i64);
+  }
+
+  static Result.Adopted readAdopted(ValueReader in) {
+    long lastApplied = in.i64();
+    List<Long> refused = new ArrayList<>();
+    for (int left = in.count(Command.OPEN_MAX); left > 0; left--) {
+      refused.add(in.i64());
+    }
+    return new Result.Adopted(lastApplied, refused);
   }
 
   private static Result readParts(ValueReader in) {

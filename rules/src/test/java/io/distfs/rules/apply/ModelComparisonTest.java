@@ -75,6 +75,8 @@ class ModelComparisonTest {
       kinds.remove(Mutation.CountUsage.class);
       kinds.remove(Mutation.SetSessionMode.class); // see QuotaLoopholeTest
       kinds.remove(Mutation.ResumeSession.class); // see ResumeSessionTest
+      kinds.remove(Mutation.AdoptSession.class); // see TombstoneRuleTest
+      kinds.remove(Mutation.Redo.class); // see RedoRuleTest
       kinds.remove(Mutation.Together.class);
       kinds.removeAll( // see SnapshotModelTest
           List.of(

@@ -223,6 +223,8 @@ public final class ReferenceModel {
           Mutation.CountUsage _,
           Mutation.SetSessionMode _,
           Mutation.ResumeSession _,
+          Mutation.AdoptSession _,
+          Mutation.Redo _,
           Mutation.ChangeSettings _,
           Mutation.MergeBlocks _,
           Mutation.Claim _,

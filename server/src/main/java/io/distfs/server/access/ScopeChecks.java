@@ -91,6 +91,9 @@ public final class ScopeChecks {
     }
     try (MetaStore.Snapshot snapshot = state.snapshot()) {
       SessionScope rule = new SessionScope(snapshot, key.scope(), command.session(), cache);
+      if (mutation instanceof Mutation.Redo redo) {
+        return admit(request, redo, rule);
+      }
       if (!(mutation instanceof Mutation.Together all)) {
         return admit(request, mutation, rule, false);
       }
@@ -101,6 +104,23 @@ public final class ScopeChecks {
                   part.time(), admit(request, part.mutation(), rule, all.flush())));
       return new Mutation.Together(parts, all.flush(), all.over());
     }
+  }
+
+  /** A refused step ends the command, so the later ones must recall no lease either. */
+  private Mutation admit(Request request, Mutation.Redo redo, SessionScope rule) {
+    List<Mutation.Redo.Step> steps = new ArrayList<>();
+    for (Mutation.Redo.Step step : redo.steps()) {
+      Errno errno = rule.check(Need.of(step));
+      if (errno != Errno.OK) {
+        denials.count(request.kind());
+        steps.add(
+            new Mutation.Redo.Step(
+                step.time(), Mutation.Denied.of(errno, step.mutation()), List.of()));
+        break;
+      }
+      steps.add(step);
+    }
+    return new Mutation.Redo(steps);
   }
 
   /**

@@ -15,6 +15,7 @@ import io.distfs.server.metadata.MetadataContext;
 import io.distfs.server.metadata.ReadGate;
 import io.distfs.server.session.SessionService;
 import io.distfs.server.session.SessionWatch;
+import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.inspect.Holder;
@@ -166,14 +167,17 @@ public final class InspectService {
   }
 
   /**
-   * {@code EVICT}: responds with the session while it exists. Ending it at once would free leases
-   * and locks that a live mount still trusts, so its keep-alives are refused until it times out.
-   * The caller repeats the request, which also informs a new leader.
+   * {@code EVICT}: responds with the session while it or its tombstone exists. Ending it at once
+   * would free leases and locks that a live mount still trusts, so its keep-alives are refused
+   * until it times out. The caller repeats the request, which also informs a new leader.
    */
   public void evict(SessionId session, Call<Optional<Holder>> call) {
     gate.enter(
         (snapshot, _) -> {
-          Optional<Holder> holder = find(snapshot, session);
+          Optional<Holder> holder =
+              new StateFacts(snapshot).hasTombstone(session)
+                  ? Optional.of(new Holder(session, ByteString.of("an ended mount")))
+                  : find(snapshot, session);
           if (holder.isPresent() && watch.evict(session)) {
             LOG.info("evicting {} at an administrator's request", holder.get());
           }

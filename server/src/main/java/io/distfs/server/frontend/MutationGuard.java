@@ -39,6 +39,8 @@ final class MutationGuard {
     requireFromClient(command, command.mutation());
     if (command.mutation() instanceof Mutation.Together all) {
       all.parts().forEach(part -> requireFromClient(command, part.mutation()));
+    } else if (command.mutation() instanceof Mutation.Redo redo) {
+      redo.steps().forEach(step -> requireFromClient(command, step.mutation()));
     }
   }
 

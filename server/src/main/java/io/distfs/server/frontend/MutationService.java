@@ -12,6 +12,7 @@ import io.distfs.server.metadata.MetadataState;
 import io.distfs.server.metadata.ReadOnlyGuard;
 import io.distfs.server.session.SessionService;
 import io.distfs.server.space.SpaceAdmission;
+import io.distfs.shared.error.Errno;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.key.KeyId;
 import io.distfs.shared.message.Command;
@@ -113,6 +114,8 @@ public final class MutationService {
           locks.withinLimits(command.session(), key, set);
       case Mutation.GrantInodes grant -> withinGrants(command.session(), grant);
 
+      case Mutation.AdoptSession adopt when sessions.isEvicting(adopt.ended()) ->
+          Mutation.Denied.of(Errno.ESTALE, adopt);
       default -> mutation;
     };
   }

@@ -253,6 +253,7 @@ public final class LeaseManager implements SystemCommands.Gate {
         switch (command.mutation()) {
           case Mutation.CloseSession _ -> end(command.session());
           case Mutation.ExpireSession expire -> end(expire.expired());
+          case Mutation.AdoptSession adopt -> end(adopt.ended());
           case Mutation.Delegation _ -> requestRound();
           case Mutation.DeleteSnapshot _ when outcome.result() instanceof Result.Granted snapshot ->
               leases.run(term -> term.deletedSnapshots.add(snapshot.first()));

@@ -6,6 +6,7 @@ import io.distfs.server.metadata.Waiter;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.id.SessionId;
+import io.distfs.shared.message.AwaitLease;
 import io.distfs.shared.message.AwaitLease.Wanted;
 import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Footprint;
@@ -102,7 +103,7 @@ final class PendingCommand implements Waiter {
 
   /** Returns what is logged in the command's place, so that its session's later ones can follow. */
   ByteBuffer defer(List<Wanted> touched) {
-    deferredFor = touched;
+    deferredFor = touched.stream().distinct().limit(AwaitLease.WANTED_MAX).toList();
     return CommandCodec.encode(with(new Mutation.NotYet()));
   }
 

@@ -260,6 +260,10 @@ public final class LockService {
         unjudged.addAll(queue.inodes());
         return queue.endSession(expire.expired());
       }
+      case Mutation.AdoptSession adopt when done -> {
+        unjudged.addAll(queue.inodes());
+        return queue.endSession(adopt.ended());
+      }
       case Mutation.CollectOrphans _ -> unjudged.addAll(queue.inodes());
       default -> {}
     }

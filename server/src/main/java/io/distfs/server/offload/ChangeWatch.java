@@ -41,6 +41,7 @@ final class ChangeWatch {
       case Mutation.OpenSession _,
           Mutation.OpenBoundSession _,
           Mutation.ResumeSession _,
+          Mutation.AdoptSession _,
           Mutation.SetSessionMode _,
           Mutation.TakeLeases _,
           Mutation.MarkStale _,

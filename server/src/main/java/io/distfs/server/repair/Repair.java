@@ -203,6 +203,7 @@ public final class Repair {
       case Mutation.Pack pack -> noteMisplaced(List.of(pack.block()), loop);
       case Mutation.Together together ->
           together.parts().forEach(part -> note(part.mutation(), loop));
+      case Mutation.Redo redo -> redo.steps().forEach(step -> note(step.mutation(), loop));
       case Mutation.Heal(HealingChange.MarkBad(LostCopies bad)) ->
           bad.blocks().forEach(loop::noteChanged);
       case Mutation.Storage(StoreChange.Mark _) -> loop.requestScan();

@@ -17,6 +17,7 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Command;
 import io.distfs.shared.message.DelegationChange;
+import io.distfs.shared.message.FeatureLevel;
 import io.distfs.shared.message.HeldLock;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
@@ -144,6 +145,9 @@ public final class SessionExpiry {
       watch.retainStale(stale.keySet());
       Set<SessionId> alive =
           facts.sessions().stream().map(SessionIdentity::session).collect(Collectors.toSet());
+      watch.evicted().stream() // before the watch drops the sessions that have ended
+          .filter(facts::hasTombstone)
+          .forEach(session -> propose(new Mutation.ExpireSession(session, true), () -> {}));
       List<SessionId> overdue = watch.overdue(alive, nowNanos, timeoutNanos);
       watch.revoked().forEach(this::proposeExpiry); // abandoned, or the first attempt failed
       contended.forEach(this::endWriter);
@@ -234,6 +238,9 @@ public final class SessionExpiry {
           && isLeader.getAsBoolean()) {
         LOG.info("ending session {}: it has lost locks on inode {}", lost.session(), lost.inode());
         watch.abandoned(lost.session());
+      } else if (applied.get(i).mutation() instanceof Mutation.AdoptSession
+          && outcomes.get(i).errno() == Errno.OK) {
+        expiredNanos = nanoClock.getAsLong(); // it may have ended a session that held orphans
       }
     }
   }
@@ -267,12 +274,15 @@ public final class SessionExpiry {
 
   private void proposeExpiry(SessionId session) {
     long now = nanoClock.getAsLong();
+    boolean isEviction =
+        state.level() >= FeatureLevel.SAFE_DEFAULTS && watch.evicted().contains(session);
+    Mutation expire = new Mutation.ExpireSession(session, isEviction);
     if (readOnly.contains(session) && now - expiredNanos < READ_ONLY_REPORT_PERIOD_NANOS) {
-      propose(new Mutation.ExpireSession(session), () -> {});
+      propose(expire, () -> {});
       return;
     }
     expiredNanos = now;
-    propose(new Mutation.ExpireSession(session), () -> expiredNanos = nanoClock.getAsLong());
+    propose(expire, () -> expiredNanos = nanoClock.getAsLong());
   }
 
   private void propose(Mutation mutation, Runnable onApplied) {

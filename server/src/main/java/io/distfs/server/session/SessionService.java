@@ -123,6 +123,11 @@ public final class SessionService {
     localClients.heard(command.session(), request);
   }
 
+  /** Whether a session is being evicted. Its mount must not escape that by adopting it. */
+  public boolean isEvicting(SessionId session) {
+    return watch.evicted().contains(session);
+  }
+
   /** Counts a command as a keep-alive of its session. */
   public void noteCommand(Command command, long nowNanos) {
     if (!(command.mutation() instanceof Mutation.OpenSession)) {

@@ -160,7 +160,12 @@ public record Footprint(
         yield content(
             MutationKind.ALLOCATE, allocate.inode(), Cost.ofRange(reserves, allocate.length()));
       }
-      case Mutation.Together together -> union(together);
+      case Mutation.Together together ->
+          union(
+              together.flush() ? MutationKind.FLUSH : MutationKind.LEASING,
+              together.parts().stream().map(part -> of(part.mutation())).toList());
+      case Mutation.Redo redo ->
+          union(MutationKind.REDO, redo.steps().stream().map(Footprint::ofStep).toList());
       case Mutation.Claim _ -> noInodes(MutationKind.CLAIM); // takes only leases that are free
       case Mutation.ChangeSettings _ -> noInodes(MutationKind.SETTINGS);
       case Mutation.SetLock _ -> noInodes(MutationKind.LOCK);
@@ -174,6 +179,8 @@ public record Footprint(
       case Mutation.NoRoom _, Mutation.NotYet _ -> noInodes(MutationKind.REFUSAL);
       case Mutation.ReadOnly _ -> noInodes(MutationKind.READ_ONLY_REFUSAL);
       case Mutation.Denied _ -> noInodes(MutationKind.DENIAL);
+      case Mutation.AdoptSession _ -> noInodes(MutationKind.ADOPT_SESSION);
+      case Mutation.ExpireSession expire when expire.evicted() -> noInodes(MutationKind.EVICTION);
       case Mutation.ExpireSession _,
           Mutation.CollectOrphans _,
           Mutation.ReclaimDone _,
@@ -394,27 +401,33 @@ public record Footprint(
         kind, inodes, contents, entries, removed, List.of(inode), Cost.adding(payloadBytes));
   }
 
-  private static Footprint union(Mutation.Together together) {
-    List<Footprint> parts = new ArrayList<>(together.parts().size());
+  /** A version proves nothing while another session may have the inode dirty. */
+  private static Footprint ofStep(Mutation.Redo.Step step) {
+    Footprint own = of(step.mutation());
+    List<InodeId> inodes =
+        Stream.concat(own.inodes.stream(), step.listed().stream()).distinct().toList();
+    return new Footprint(
+        own.kind, inodes, own.contents, own.entries, own.removed, own.created, own.cost);
+  }
+
+  private static Footprint union(MutationKind kind, List<Footprint> parts) {
     boolean grows = false;
     int cuts = 0;
     int payloadBytes = 0;
-    for (Mutation.Together.Part part : together.parts()) {
-      Footprint footprint = of(part.mutation());
-      parts.add(footprint);
+    for (Footprint footprint : parts) {
       grows |= footprint.cost.grows;
       cuts += footprint.cost.cuts;
       payloadBytes += footprint.cost.payloadBytes;
     }
     return new Footprint(
-        together.flush() ? MutationKind.FLUSH : MutationKind.LEASING,
+        kind,
         concatenate(parts, Footprint::inodes),
         concatenate(parts, Footprint::contents),
         concatenate(parts, Footprint::entries),
         concatenate(parts, Footprint::removed),
         concatenate(parts, Footprint::created),
         // A flush is acknowledged already, so it must not be refused for lack of space.
-        new Cost(grows && !together.flush(), cuts, payloadBytes));
+        new Cost(grows && kind != MutationKind.FLUSH, cuts, payloadBytes));
   }
 
   private static <T> List<T> concatenate(

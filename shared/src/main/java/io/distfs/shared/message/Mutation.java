@@ -416,8 +416,18 @@ public sealed interface Mutation {
     }
   }
 
-  /** The leader gives a session up: as {@link CloseSession}, by {@link SessionId#SYSTEM}. */
-  record ExpireSession(SessionId expired) implements Mutation {}
+  /**
+   * The leader gives a session up: as {@link CloseSession}, by {@link SessionId#SYSTEM}. From
+   * feature level 17 it leaves a tombstone for {@link AdoptSession}.
+   *
+   * @param evicted it leaves none, and loses the one that it has; from feature level 17
+   */
+  record ExpireSession(SessionId expired, boolean evicted) implements Mutation {
+    /** Not an eviction. */
+    public ExpireSession(SessionId expired) {
+      this(expired, false);
+    }
+  }
 
   /**
    * Frees the rows of deferred cuts, or else orphans no session holds, at most so many segments'
@@ -709,7 +719,8 @@ public sealed interface Mutation {
    *
    * @param readers only for {@link Step#READ}; {@link SessionId#SYSTEM} is an unknown reader
    */
-  record LateDelivery(Step step, SessionId session, List<SessionId> readers) implements Mutation {
+  record LateDelivery(LateDelivery.Step step, SessionId session, List<SessionId> readers)
+      implements Mutation {
     /** The most readers in one command. */
     public static final int READERS_MAX = 1024;
 
@@ -718,7 +729,7 @@ public sealed interface Mutation {
     }
 
     /** Without readers. */
-    public LateDelivery(Step step, SessionId session) {
+    public LateDelivery(LateDelivery.Step step, SessionId session) {
       this(step, session, List.of());
     }
 
@@ -747,6 +758,56 @@ public sealed interface Mutation {
    * @param nonce with which the session was opened
    */
   record ResumeSession(UUID nonce) implements Mutation {}
+
+  /**
+   * Asks how far an earlier session of the same mount got, and ends it if it is still open. Outcome
+   * {@link Result.Adopted}, the same each time. The first sender gets its unused inode IDs, and
+   * must use those before any higher one.
+   *
+   * <p>ESTALE, with no effect, for another nonce or key, and after a close, an eviction, a revoked
+   * key or lock delegation, a recovery of the cluster, or 24 hours.
+   *
+   * @param nonce with which that session was opened
+   */
+  record AdoptSession(SessionId ended, UUID nonce) implements Mutation {}
+
+  /**
+   * Changes that an ended session had acknowledged, applied in order until one fails. Each can be
+   * refused like a synchronous change. Outcome {@link Result.Parts} of the steps that were tried.
+   * It brings no write lease.
+   *
+   * @param steps 1 to {@link Together#PARTS_MAX}
+   */
+  record Redo(List<Redo.Step> steps) implements Mutation {
+    /** As the version of a listed inode: it only has to exist. */
+    public static final long ANY_VERSION = -1;
+
+    /** The most inodes that one step lists. */
+    public static final int UNCHANGED_MAX = 4;
+
+    public Redo {
+      steps = List.copyOf(steps);
+    }
+
+    /**
+     * One change. A {@link MakeNode} needs a free name even if it is not exclusive.
+     *
+     * @param time as of a {@link Together.Part}, but raised so that no ctime goes back
+     * @param mutation one that {@link Together#takes} names
+     * @param unchanged ESTALE unless these have these versions, and include the target of every
+     *     directory entry that the change removes, moves or replaces
+     */
+    public record Step(Timestamp time, Mutation mutation, List<InodeVersion> unchanged) {
+      public Step {
+        unchanged = List.copyOf(unchanged);
+      }
+
+      /** The IDs of {@link #unchanged}. */
+      public List<InodeId> listed() {
+        return unchanged.stream().map(InodeVersion::inode).toList();
+      }
+    }
+  }
 
   /** Starts to count usage, or does the next bounded part of it: {@link Result.Collected}. */
   record CountUsage() implements Mutation {}

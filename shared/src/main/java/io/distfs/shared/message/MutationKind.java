@@ -49,6 +49,9 @@ public enum MutationKind {
   LEASING(FeatureLevel.LEASES, SESSION, ALONE, ORDERED, RETRY, DENY, "change"),
   /** A batch of mutations that were written behind, and so are acknowledged already. */
   FLUSH(FeatureLevel.LEASES, SESSION, ALONE, ORDERED, RETRY, DENY, "batch"),
+  REDO(FeatureLevel.SAFE_DEFAULTS, SESSION, ALONE, ORDERED, RETRY, DENY, "batch"),
+  ADOPT_SESSION(FeatureLevel.SAFE_DEFAULTS, SESSION, ALONE, ORDERED, RETRY, DENY, "session"),
+  EVICTION(FeatureLevel.SAFE_DEFAULTS, LEADER, ALONE, ORDERED, RETRY, DENY, "eviction"),
   MAINTENANCE(FeatureLevel.FIRST, LEADER, ALONE, ORDERED, RETRY, DENY, "maintenance"),
   SNAPSHOT(FeatureLevel.DATA_SERVICES, SESSION_OR_LEADER, ALONE, ORDERED, RETRY, DENY, "snapshot"),
   COUNT_USAGE(FeatureLevel.DATA_SERVICES, SESSION_OR_LEADER, ALONE, ORDERED, RETRY, DENY, "usage"),

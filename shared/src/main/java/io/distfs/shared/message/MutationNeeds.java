@@ -107,6 +107,8 @@ final class MutationNeeds {
             case RESTORING -> Need.never("pass quotas");
           };
       case Mutation.Together _,
+          Mutation.Redo _,
+          Mutation.AdoptSession _,
           Mutation.UnlockOwner _,
           Mutation.OpenSession _,
           Mutation.CloseSession _,

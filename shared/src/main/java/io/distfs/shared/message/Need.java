@@ -78,6 +78,11 @@ public record Need(
     return MutationNeeds.of(mutation);
   }
 
+  /** Of a step of a {@link Mutation.Redo}, which also reads the versions of the listed inodes. */
+  public static Need of(Mutation.Redo.Step step) {
+    return of(step.mutation()).and(step.listed(), Access.STAT);
+  }
+
   /**
    * Why a scope can never meet this need, whatever its tree holds; null if it may. The servers
    * respond with EPERM, and the client words that with this.

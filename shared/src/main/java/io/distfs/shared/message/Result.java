@@ -79,12 +79,24 @@ public sealed interface Result {
   record LockDenied(HeldLock holder) implements Result {}
 
   /**
-   * What became of each change of a {@link Mutation.Together}. Told a second time only whether it
-   * was carried out: then each result is {@link None}.
+   * What became of each change of a {@link Mutation.Together} or {@link Mutation.Redo}. Told a
+   * second time only whether it was carried out: then each result is {@link None}.
    */
   record Parts(List<Outcome> outcomes) implements Result {
     public Parts {
       outcomes = List.copyOf(outcomes);
+    }
+  }
+
+  /**
+   * How far an ended session got.
+   *
+   * @param lastApplied the sequence of its last command
+   * @param refused ascending, those of its unacknowledged commands that failed in whole or in part
+   */
+  record Adopted(long lastApplied, List<Long> refused) implements Result {
+    public Adopted {
+      refused = List.copyOf(refused);
     }
   }
 
@@ -98,7 +110,7 @@ public sealed interface Result {
       case Appended appended -> appended.attributes().inode();
       case Advanced advanced -> advanced.attributes().inode();
       case None _, SessionOpened _, Granted _, Collected _, OutOfOrder _, SessionGone _ -> null;
-      case LockDenied _, Parts _ -> null;
+      case LockDenied _, Parts _, Adopted _ -> null;
     };
   }
 }

@@ -36,7 +36,7 @@ final class MutationCodec {
           .add(14, Mutation.GrantInodes.class, SessionMutationCodec.grantInodes(false))
           .add(15, Mutation.GrantBlocks.class, SessionMutationCodec::grantBlocks)
           .add(16, Mutation.ReportHeld.class, SessionMutationCodec::reportHeld)
-          .add(17, Mutation.ExpireSession.class, SessionMutationCodec::expireSession)
+          .add(17, Mutation.ExpireSession.class, SessionMutationCodec.expireSession(false))
           .add(18, Mutation.CollectOrphans.class, SessionMutationCodec::collectOrphans)
           .add(19, Mutation.ReclaimDone.class, SessionMutationCodec::reclaimDone)
           .add(20, Mutation.RenameWithWhiteout.class, NodeMutationCodec::renameWithWhiteout)
@@ -130,14 +130,23 @@ final class MutationCodec {
               Mutation.WriteData.class,
               write -> write.replaces() != null,
               DataMutationCodec.writeData(true))
+          .add(93, Mutation.AdoptSession.class, SessionMutationCodec::adoptSession)
+          .add(94, Mutation.Redo.class, TogetherCodec::redo)
+          .addIf(
+              95,
+              Mutation.ExpireSession.class,
+              Mutation.ExpireSession::evicted,
+              SessionMutationCodec.expireSession(true))
           .build();
 
   static final Codec<Mutation> PART =
-      MUTATION.except("part of a mutation", Set.of(Mutation.Together.class));
+      MUTATION.except("part of a mutation", Set.of(Mutation.Together.class, Mutation.Redo.class));
 
   /** What a refusal holds. The refusal may itself be a part. */
   static final Codec<Mutation> REFUSED =
-      MUTATION.except("refused mutation", Set.of(Mutation.Together.class, Mutation.Denied.class));
+      MUTATION.except(
+          "refused mutation",
+          Set.of(Mutation.Together.class, Mutation.Redo.class, Mutation.Denied.class));
 
   private MutationCodec() {}
 

@@ -4,7 +4,9 @@ import static io.distfs.shared.wire.AttributesCodec.ATTRIBUTES;
 import static io.distfs.shared.wire.IdCodec.SESSION;
 
 import io.distfs.shared.fs.ByteString;
+import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Result;
+import io.distfs.shared.message.Result.Adopted;
 import io.distfs.shared.message.Result.Advanced;
 import io.distfs.shared.message.Result.Appended;
 import io.distfs.shared.message.Result.Changed;
@@ -41,6 +43,7 @@ final class ResultCodec {
           .add(17, LockDenied.class, ResultCodec::lockDenied)
           .add(18, Parts.class, TogetherCodec::outcomes)
           .addIf(19, Granted.class, granted -> granted.ticket().length() > 0, granted(true))
+          .add(20, Adopted.class, ResultCodec::adopted)
           .build();
 
   static final Codec<Result> PART = RESULT.except("part of a result", Set.of(Parts.class));
@@ -97,6 +100,12 @@ final class ResultCodec {
 
   private static Advanced advanced(FieldIo<Advanced> io) {
     return new Advanced(io.field(ATTRIBUTES, Advanced::attributes), io.u63("done", Advanced::done));
+  }
+
+  private static Adopted adopted(FieldIo<Adopted> io) {
+    var refused = Codecs.list16("refused commands", Command.OPEN_MAX, Codecs.u63("sequence"));
+    return new Adopted(
+        io.u63("last applied", Adopted::lastApplied), io.field(refused, Adopted::refused));
   }
 
   private static LockDenied lockDenied(FieldIo<LockDenied> io) {

@@ -11,6 +11,7 @@ import static io.distfs.shared.wire.IdCodec.SERVER;
 import static io.distfs.shared.wire.IdCodec.SESSION;
 
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.Mutation.AdoptSession;
 import io.distfs.shared.message.Mutation.CollectOrphans;
 import io.distfs.shared.message.Mutation.ExpireLeases;
 import io.distfs.shared.message.Mutation.ExpireSession;
@@ -66,8 +67,12 @@ final class SessionMutationCodec {
     return new SetSessionMode(io.field(mode, SetSessionMode::mode));
   }
 
-  static ExpireSession expireSession(FieldIo<ExpireSession> io) {
-    return new ExpireSession(io.field(SESSION, ExpireSession::expired));
+  static Codec<ExpireSession> expireSession(boolean evicted) {
+    return io -> new ExpireSession(io.field(SESSION, ExpireSession::expired), evicted);
+  }
+
+  static AdoptSession adoptSession(FieldIo<AdoptSession> io) {
+    return new AdoptSession(io.field(SESSION, AdoptSession::ended), io.uuid(AdoptSession::nonce));
   }
 
   static Codec<GrantInodes> grantInodes(boolean closesOldest) {

@@ -9,6 +9,7 @@ import io.distfs.shared.fs.Segment;
 import io.distfs.shared.message.InodeVersion;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Mutation.Claim;
+import io.distfs.shared.message.Mutation.Redo;
 import io.distfs.shared.message.Mutation.Together;
 import io.distfs.shared.message.Result;
 import java.util.List;
@@ -56,6 +57,24 @@ final class TogetherCodec {
       }
     }
     return bytes;
+  }
+
+  static Redo redo(FieldIo<Redo> io) {
+    return new Redo(
+        io.field(list16("steps", Together.PARTS_MAX, TogetherCodec::step), Redo::steps));
+  }
+
+  private static Redo.Step step(FieldIo<Redo.Step> io) {
+    var unchanged = Codecs.list8("unchanged inodes", Redo.UNCHANGED_MAX, TogetherCodec::expected);
+    return new Redo.Step(
+        io.field(TIME, Redo.Step::time),
+        io.field(MutationCodec.PART, Redo.Step::mutation),
+        io.field(unchanged, Redo.Step::unchanged));
+  }
+
+  /** Signed, for {@link Redo#ANY_VERSION}. */
+  private static InodeVersion expected(FieldIo<InodeVersion> io) {
+    return new InodeVersion(io.field(INODE, InodeVersion::inode), io.i64(InodeVersion::version));
   }
 
   static Result.Parts outcomes(FieldIo<Result.Parts> io) {

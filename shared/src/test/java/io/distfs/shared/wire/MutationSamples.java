@@ -216,6 +216,18 @@ public final class MutationSamples {
         "remove-directory-in-run",
         new Mutation.RemoveDirectory(new InodeId(9), FileName.of("a"), Credentials.ROOT, 5, 6));
     all.put("resume-session", new Mutation.ResumeSession(new UUID(0, 0)));
+    all.put("adopt-session", new Mutation.AdoptSession(new SessionId(6), new UUID(1, 2)));
+    all.put("evict-session", new Mutation.ExpireSession(new SessionId(6), true));
+    all.put(
+        "redo",
+        new Mutation.Redo(
+            List.of(
+                new Mutation.Redo.Step(
+                    NEW_YEAR,
+                    new Mutation.Unlink(DIRECTORY_ID, NAME, USER),
+                    List.of(
+                        new InodeVersion(new InodeId(9), 3),
+                        new InodeVersion(new InodeId(10), Mutation.Redo.ANY_VERSION))))));
     all.put("set-session-mode", new Mutation.SetSessionMode(SessionMode.RESTORING));
     all.put("trash-empty", new Mutation.Trash(new TrashChange.Empty(60)));
     all.put("trash-emptied", new Mutation.Trash(new TrashChange.Emptied(3)));

@@ -45,7 +45,7 @@ class NeedTest {
 
   private static boolean isCheckedOtherwise(Object request) {
     return switch (request) {
-      case Mutation.Together _ -> true; // part by part
+      case Mutation.Together _, Mutation.Redo _ -> true; // part by part
       case Mutation.Denied _ -> true; // only the leader logs it
       case Mutation.OpenSession _ -> true; // its scope must be the key's
       // These touch only what the session holds.
@@ -81,6 +81,7 @@ class NeedTest {
         .containsExactlyInAnyOrder(
             Query.FindLock.class, // whose locks to pass over
             Mutation.TakeSnapshot.class, // a note for administrators
+            Mutation.AdoptSession.class, // its rule compares nonce and key
             Mutation.Delegation.class); // a surrender, which SessionOwners checks
   }
 

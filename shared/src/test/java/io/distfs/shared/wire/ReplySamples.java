@@ -68,6 +68,7 @@ final class ReplySamples {
         "lock-denied",
         new Outcome(Errno.EAGAIN, new Result.LockDenied(new HeldLock(new SessionId(6), LOCK))));
     all.put("parts", Outcome.of(new Result.Parts(List.of(Outcome.refused(Errno.EEXIST)))));
+    all.put("adopted", Outcome.of(new Result.Adopted(77, List.of(70L))));
     return all;
   }
 

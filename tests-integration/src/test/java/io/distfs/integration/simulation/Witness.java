@@ -83,7 +83,7 @@ final class Witness {
         && outcome.result() instanceof Result.SessionOpened opened) {
       clients.put(
           opened.session(), new String(open.client().toByteArray(), StandardCharsets.UTF_8));
-    } else if (command.mutation() instanceof Mutation.ExpireSession(SessionId expired)) {
+    } else if (command.mutation() instanceof Mutation.ExpireSession(SessionId expired, _)) {
       onExpiry.accept(clientOf(expired));
     }
   }
