@@ -2,6 +2,7 @@ package io.distfs.cli.command;
 
 import io.distfs.client.admin.AdminClient;
 import io.distfs.client.admin.InspectClient;
+import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.inspect.Holder;
 import io.distfs.shared.inspect.SessionInfo;
@@ -9,6 +10,7 @@ import java.io.Console;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -41,19 +43,25 @@ final class EvictCommand implements Callable<Integer> {
     try (AdminClient admin =
         options.client((options.namesServers() ? options : parent.options()).servers())) {
       InspectClient client = new InspectClient(admin);
-      Holder holder =
+      SessionId session = new SessionId(number);
+      Optional<Holder> listed =
           client.inspector().mounts().stream()
               .map(SessionInfo::holder)
-              .filter(one -> one.session().value() == number)
-              .findFirst()
-              .orElseThrow(
-                  () -> new IOException("there is no session " + number + "; see distfs mounts"));
+              .filter(one -> one.session().equals(session))
+              .findFirst();
+      // An expired session is not listed, but its mount could still redo its unsent changes.
+      if (listed.isEmpty() && (!yes || client.evict(session))) {
+        throw new IOException("there is no session " + number + "; see distfs mounts");
+      }
+      Holder holder = listed.orElse(new Holder(session, ByteString.of("an ended mount")));
       if (!yes && !confirm(holder)) {
         return ExitCodes.USAGE;
       }
-      if (!client.evict(holder.session())) {
+      if (listed.isEmpty()) {
+        awaitEnd(client, session);
+      } else if (!client.evict(session)) {
         options.tell("Waiting for " + holder + " to time out...");
-        awaitEnd(client, holder.session());
+        awaitEnd(client, session);
       }
       options.print(() -> Map.of("evicted", number), () -> "Evicted " + holder + ".\n");
       return ExitCodes.OK;
