@@ -109,8 +109,7 @@ public final class NodeChanges {
                 exclusive,
                 mode.umask());
     try {
-      Effect effect =
-          mutator.create(make, reservation::assign, () -> prefetchDefaultAcl(parent), writes);
+      Effect effect = mutator.create(make, reservation::assign, () -> prepareOpen(parent), writes);
       Attributes file = effect.subject();
       if (effect.creates()) {
         behind.opened(file.inode());
@@ -275,15 +274,27 @@ public final class NodeChanges {
         && behind.leases().mayTakeName(moved.inode())
         && behind.leases().mayChange(rename.parent())
         && behind.leases().mayChange(rename.newParent())) {
-      try {
-        Attributes _ = resolver.getAttributes(rename.parent());
-        Attributes _ = resolver.getAttributes(rename.newParent());
-      } catch (FsException e) {
-        if (e.errno() != Errno.ESTALE) { // the rename reports a removed directory itself
-          throw e;
-        }
+      refresh(rename.parent());
+      refresh(rename.newParent());
+    }
+  }
+
+  private void refresh(InodeId directory) {
+    try {
+      Attributes _ = resolver.getAttributes(directory);
+    } catch (FsException e) {
+      if (e.errno() != Errno.ESTALE) { // the change reports a removed directory itself
+        throw e;
       }
     }
+  }
+
+  /** Where every rename is synchronous, rsync would find its directory unknown for each file. */
+  private void prepareOpen(InodeId directory) {
+    if (!behind.coversAll() && behind.isOn() && behind.leases().mayChange(directory)) {
+      refresh(directory);
+    }
+    prefetchDefaultAcl(directory);
   }
 
   private static Mutation withWhiteout(Mutation.Rename rename, InodeId whiteout) {

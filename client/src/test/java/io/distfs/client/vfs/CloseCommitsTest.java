@@ -132,6 +132,17 @@ final class CloseCommitsTest {
   }
 
   @Test
+  void aFileAfterARenameCostsOneCommit() {
+    vfs.rename(InodeId.ROOT, FileName.of("old"), InodeId.ROOT, FileName.of("new"), 0, ROOT);
+    TestClient.assertErrno(Errno.ENOENT, () -> client.lookup("f"));
+    int before = cluster.mutations.get();
+
+    fillAndClose(create(InodeId.ROOT, "f", O_WRONLY), SMALL);
+
+    assertThat(cluster.mutations.get() - before).isOne();
+  }
+
+  @Test
   void anOverwriteCostsOneCommit() {
     InodeId inode = client.lookup("old").inode();
 
