@@ -57,10 +57,11 @@ create_cluster() { # CAPACITY JAVA_OPTIONS_OF_SERVER_1
   quietly_on_host 1 "$programs/distfs" status --wait
 }
 
-# Writes the daemon's process ID to mountN.pid.
+# Writes the daemon's process ID to mountN.pid. The mount writes behind as on a real host, although it is
+# in a PID namespace.
 mount_on_host() { # N DIRECTORY OPTION...
   local -a token=()
   [[ -e key$1.p12 ]] || token=(--token-file mount.token)
   quietly_on_host "$1" "$programs/distfs-mount" "$2" --servers "$HOST_NETWORK.1" "${token[@]}" \
-    --log-file "mount$1.log" --pid-file "mount$1.pid" -o "key=$PWD/key$1.p12" "${@:3}"
+    --log-file "mount$1.log" --pid-file "mount$1.pid" -o "key=$PWD/key$1.p12,write-behind=true" "${@:3}"
 }

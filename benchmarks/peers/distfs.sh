@@ -53,7 +53,7 @@ start_relay() { # from a network namespace of the mount's own to that of the ser
 p_mount() { # MOUNT
   local program=("$HOME_DISTFS/bin/distfs-mount")
   [ -z "${DELAY_MS:-}" ] || program=(nsenter --net="$DIR/mount.ns" "${program[@]}" -o local-reads=false)
-  nsx "${program[@]}" "$1" --servers "$SERVERS" > "$DIR/mount.log" 2>&1 \
+  nsx "${program[@]}" "$1" --servers "$SERVERS" -o write-behind=true > "$DIR/mount.log" 2>&1 \
     || { cat "$DIR/mount.log"; die mount; }
   wait_mnt "$1"
 }
