@@ -37,7 +37,7 @@ public final class Containment {
     }
 
     void advance() {
-      link = best == search.high ? null : links.next();
+      link = best == search.high ? null : links.nextAbove(best);
     }
   }
 
@@ -127,7 +127,7 @@ public final class Containment {
     Inode inode = new Records(reader).inode(id);
     long own = // a temporary snapshot can outlive its directory
         inode == null || inode.isDirectory() ? SnapshotTable.newest(reader, id, search.high) : 0;
-    return new Frame(search, new SnapshotLinks(reader, id, inode, 0), own);
+    return new Frame(search, new SnapshotLinks(reader, id, inode, search.high), own);
   }
 
   private void remember(Search search, long found) {

@@ -16,6 +16,9 @@ public final class SnapshotLinks {
   private final LinkGroups groups;
   private @Nullable Inode beforePrimary;
 
+  /** The groups with at least this {@code last} are part of the walk. */
+  private long reached;
+
   /** A directory entry that snapshots {@code birth} to {@code last} of its directory show. */
   public record Link(InodeId directory, long cookie, long birth, long last) {}
 
@@ -27,6 +30,7 @@ public final class SnapshotLinks {
     this.reader = reader;
     this.inode = inode;
     this.oldest = oldest;
+    this.reached = oldest;
     this.groups = LinkGroups.between(reader, Keys.of(inode.value(), oldest), Keys.after(inode));
     this.beforePrimary = live;
   }
@@ -40,6 +44,39 @@ public final class SnapshotLinks {
     }
     byte[] key = groups.next();
     return key == null ? null : link(key);
+  }
+
+  /**
+   * As {@link #next}, and then the entries before {@code oldest}, newest first. A file can have a
+   * former entry for each snapshot, and each costs a climb unless a newer one has outdated it.
+   *
+   * @param floor leaves out those whose {@code last} is no greater
+   */
+  @Nullable Link nextAbove(long floor) {
+    Link link = next();
+    long last = link == null ? greatestLast(floor, reached) : floor;
+    if (last == floor) {
+      return link;
+    }
+    reached = last;
+    groups.then(Keys.of(inode.value(), last), Keys.of(inode.value(), last + 1));
+    return next();
+  }
+
+  /** Between two bounds, exclusive, or else the lower. By bisection, since scans only ascend. */
+  private long greatestLast(long above, long below) {
+    long found = above;
+    long end = below;
+    for (long from = found + 1; found + 1 < end; from = found + (end - found) / 2) {
+      byte[] key =
+          reader.firstKey(Table.LINK, Keys.of(inode.value(), from), Keys.of(inode.value(), end));
+      if (key == null) {
+        end = from;
+      } else {
+        found = Links.last(key);
+      }
+    }
+    return found;
   }
 
   /**
