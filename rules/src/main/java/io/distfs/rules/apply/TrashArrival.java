@@ -69,6 +69,11 @@ public final class TrashArrival {
     return layout.isFull() || linksRead > LinkedFiles.LINKS_MAX;
   }
 
+  /** How many directories the steps have passed: each resolves its whole former path. */
+  public long levels() {
+    return layout.levels();
+  }
+
   /** The last step was taken back. */
   public void undone() {
     layout.forgetStep();

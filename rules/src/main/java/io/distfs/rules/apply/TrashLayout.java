@@ -43,6 +43,7 @@ final class TrashLayout {
   private final Consumer<Footprint.Entry> onNameTaken;
   private long bytes;
   private long bytesBefore;
+  private long levels;
 
   private record Removed(Inode directory, TrashRecord record) {}
 
@@ -68,9 +69,20 @@ final class TrashLayout {
     return bytes > TrashDirectory.BYTES_PER_COMMAND_MAX;
   }
 
+  /** How many directories the command has passed on former paths. */
+  long levels() {
+    return levels;
+  }
+
+  private Deque<TrashPath.Step> formerPath(InodeId directory) {
+    Deque<TrashPath.Step> steps = TrashPath.formerPath(records, directory);
+    levels += !steps.isEmpty() && steps.getFirst().isLost() ? TrashTable.DEPTH_MAX : steps.size();
+    return steps;
+  }
+
   /** Whether a directory's path is unknown or too long, so that it gets no tree. */
   boolean isLost(InodeId directory) {
-    TrashPath.Step first = TrashPath.formerPath(records, directory).peekFirst();
+    TrashPath.Step first = formerPath(directory).peekFirst();
     return first != null && first.isLost();
   }
 
@@ -220,7 +232,7 @@ final class TrashLayout {
   }
 
   private Inode path(TrashRecord removal) {
-    Deque<TrashPath.Step> steps = TrashPath.formerPath(records, removal.directory());
+    Deque<TrashPath.Step> steps = formerPath(removal.directory());
     steps.addFirst(TrashPath.dayStep(records, removal.day()));
     Inode at = root();
     for (TrashPath.Step step : steps) {

@@ -28,6 +28,11 @@ final class ArrivalPlan {
   /** One more step changes up to three inodes and two names for each level of a path. */
   private static final int CHANGED_ENOUGH = TrashChange.CHANGED_MAX - 3 * TrashTable.DEPTH_MAX - 8;
 
+  /**
+   * Keeps a command of deep removals short. Those at usual depths fill one before they reach it.
+   */
+  private static final int LEVELS_ENOUGH = 4096;
+
   private final MetaReader reader;
   private final Predicate<List<InodeId>> isBlocked;
   private final Transition scratch;
@@ -53,6 +58,7 @@ final class ArrivalPlan {
   boolean isFull() {
     return steps.size() == TrashChange.ITEMS_MAX
         || Math.max(inodes.size(), names.size()) > CHANGED_ENOUGH
+        || (!steps.isEmpty() && arrival.levels() > LEVELS_ENOUGH)
         || arrival.isFull();
   }
 
