@@ -41,4 +41,24 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Where tests are not even compiled there are no fixtures to depend on. -->
+    <profile>
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.distfs</groupId>
+          <artifactId>distfs-shared</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -8,6 +8,7 @@ import io.distfs.rules.row.Containment;
 import io.distfs.rules.row.HotRecords;
 import io.distfs.rules.row.Keys;
 import io.distfs.rules.row.Level;
+import io.distfs.rules.row.MetaReader;
 import io.distfs.rules.row.MetaStore;
 import io.distfs.rules.row.MetaTransaction;
 import io.distfs.rules.row.Records;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 
 /**
  * The filesystem as a deterministic state machine over a store: the same entries in the same order
@@ -41,6 +43,7 @@ public final class Namespace {
 
   private final MetaStore store;
   private final HotRecords hot;
+  private final MetaReader rows;
   private final Transition.Caches caches = new Transition.Caches();
   private final ReachCache reach = new ReachCache();
   private QuotaRecalls quotaRecalls = QuotaRecalls.NONE;
@@ -59,11 +62,17 @@ public final class Namespace {
    * @throws CorruptStateException if the store is not formatted, or by other software
    */
   public Namespace(MetaStore store) {
+    this(store, UnaryOperator.identity());
+  }
+
+  /** The same, with an observer of all that the rules read, whether it is cached or not. */
+  Namespace(MetaStore store, UnaryOperator<MetaReader> observer) {
     Records records = new Records(store);
     this.level = records.level();
     this.store = store;
     this.hot = new HotRecords(store);
-    this.containment = new Containment(hot);
+    this.rows = observer.apply(hot);
+    this.containment = new Containment(rows);
     this.cluster = records.clusterMap();
     this.serverStates = ServerStates.read(store);
   }
@@ -109,7 +118,7 @@ public final class Namespace {
    * @throws IllegalStateException if a broken invariant shows: the node must stop
    */
   public List<Outcome> apply(long index, Timestamp time, List<Command> commands) {
-    MetaTransaction transaction = new MetaTransaction(hot);
+    MetaTransaction transaction = new MetaTransaction(rows);
     Applied before = new Records(hot).applied();
     if (index <= before.index()) {
       throw new IllegalStateException(
