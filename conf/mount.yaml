@@ -70,8 +70,8 @@
 # Age at which dirty data is flushed; values above 1s count as 1s.
 #writeback-age: 1s
 
-# Let close, mkdir and other small changes return before they are committed; fsync waits for them.
-#write-behind: true
+# Let close, mkdir and other small changes return before they are committed; auto does so where sync waits for them, and they outlive the daemon and the job.
+#write-behind: auto
 
 # Local directory for written data that cannot be delivered; auto is /var/lib/distfs-rescue for root, otherwise ~/.local/state/distfs/rescue.
 #rescue-directory: auto

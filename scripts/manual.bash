@@ -9,6 +9,7 @@ make_manual() { # FOLDER
   command_page "$folder" 8 distfs-server
   command_page "$folder" 8 mount.fuse.distfs
   command_page "$folder" 8 umount.fuse.distfs
+  ln -s mount.fuse.distfs.8 "$folder/man8/mount.fuseblk.distfs.8"
   ln -s umount.fuse.distfs.8 "$folder/man8/umount.fuseblk.distfs.8"
   configuration_page distfs-mount mount.yaml >"$folder/man5/distfs-mount.yaml.5"
   configuration_page distfs-server server.yaml >"$folder/man5/distfs-server.yaml.5"

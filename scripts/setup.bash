@@ -133,8 +133,8 @@ ensure_curl() {
   fi
 }
 
-# What mount(8) and umount(8) look for in /sbin. Type fuseblk.distfs is that of -o blkdev.
-readonly MOUNT_HELPERS=(mount.fuse.distfs umount.fuse.distfs umount.fuseblk.distfs)
+# What mount(8) and umount(8) look for in /sbin. Root's mounts may be listed as type fuseblk.distfs.
+readonly MOUNT_HELPERS=(mount.fuse.distfs mount.fuseblk.distfs umount.fuse.distfs umount.fuseblk.distfs)
 
 # Links the helpers to this checkout. A file put there by a package is left alone.
 ensure_mount_helper() { # any|ours
@@ -145,6 +145,6 @@ ensure_mount_helper() { # any|ours
     [[ $(readlink "$helper" 2>/dev/null) != "$target" ]] || continue
     [[ ! -e $helper || ($(readlink "$helper") == /* && $1 == ours) ]] || continue
     ln -sfn "$target" "$helper"
-    [[ $name != mount.* ]] || say "mount -t fuse.distfs, as fstab uses it, is $target from now on"
+    [[ $name != mount.fuse.* ]] || say "mount -t fuse.distfs, as fstab uses it, is $target from now on"
   done
 }

@@ -64,7 +64,7 @@ ensure_guest_kernel() {
   local remedy="to leave out the tests on other kernels, add --without qemu"
   package=$(apt-cache search --names-only "^linux-image-$2-amd64\$" | cut -d ' ' -f 1 | sort -V | tail -n 1)
   [[ -n $package && $HOSTTYPE == x86_64 ]] || die "the kernel '$1' needs Debian's package sources for amd64; $remedy"
-  ! grep -qsxF "$package" "$directory/package" || return 0
+  if grep -qsxF "$package" "$directory/package" && compgen -G "$directory/modules/*-loop.ko" >/dev/null; then return 0; fi
   say "Unpacking $package in $directory"
   "$(dirname "${BASH_SOURCE[0]}")/unpack-kernel" "$package" "$directory" || die "$package could not be unpacked; $remedy"
 }

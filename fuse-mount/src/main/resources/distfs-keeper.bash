@@ -5,6 +5,8 @@
 
 trap '' HUP INT PIPE QUIT TERM # here: bash cannot reset for a successor what it was started ignoring
 [[ -z $log ]] || exec 2>/dev/null # without a log file, a successor logs where its predecessor did
+# shellcheck disable=SC2034 # held, also by a successor that is starting: see LoopDevice.holdMountNamespace
+exec {namespace}</proc/self/ns/mnt
 
 is_stuck() {
   local state

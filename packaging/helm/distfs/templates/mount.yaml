@@ -65,6 +65,7 @@ spec:
           volumeMounts:
             - {name: state, mountPath: {{ $state }}, mountPropagation: Bidirectional}
             - {name: run, mountPath: /run/distfs}
+            - {name: devices, mountPath: /dev}
             - {name: config, mountPath: /config}
             - {name: keys, mountPath: /keys}
             {{- with .Values.external.localSecret }}
@@ -80,6 +81,9 @@ spec:
           hostPath: {path: {{ $state }}, type: DirectoryOrCreate}
         - name: run
           hostPath: {path: /run/distfs, type: DirectoryOrCreate}
+        # The mount may need a loop device that is created after its container.
+        - name: devices
+          hostPath: {path: /dev, type: Directory}
         - name: config
           downwardAPI:
             items:

@@ -27,7 +27,7 @@ final class MountsCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     try (AdminClient admin = options.client()) {
-      List<SessionInfo> sessions = new InspectClient(admin).inspector().mounts();
+      List<SessionInfo> sessions = new InspectClient(admin).inspector().mountsWithModes();
       options.print(
           () -> sessions.stream().map(SessionInfo::json).toList(),
           () -> SessionTables.mounts(sessions));

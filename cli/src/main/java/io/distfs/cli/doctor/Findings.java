@@ -56,6 +56,11 @@ public final class Findings {
     }
   }
 
+  /** A fact that is no problem. */
+  void note(String fact) {
+    passed.add(fact);
+  }
+
   void skip(String subject, String reason) {
     skipped.add(subject + ": " + reason);
   }

@@ -1,11 +1,14 @@
 package io.distfs.cli.doctor;
 
 import io.distfs.cli.doctor.Findings.Code;
+import io.distfs.cli.place.MountControl;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.error.Reasons;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** Finds dead and blocked mounts. */
+/** Finds dead and blocked mounts, and the write mode of the others. */
 record MountChecks(Findings findings) {
 
   private static final Duration LIMIT = Duration.ofSeconds(5);
@@ -28,8 +31,19 @@ record MountChecks(Findings findings) {
             throw new IOException(error.strip());
           } else if (!error.isBlank()) {
             blocked(point, error.strip());
+          } else {
+            writeMode(point);
           }
         });
+  }
+
+  private void writeMode(Path point) {
+    String subject = "write-behind of " + point;
+    try {
+      findings.note(subject + " is " + MountControl.of(point).mode().text());
+    } catch (IOException | FsException e) {
+      findings.skip(subject, Reasons.of(e));
+    }
   }
 
   private void blocked(Path point, String reason) {

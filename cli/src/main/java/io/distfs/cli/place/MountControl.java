@@ -4,6 +4,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.inspect.LoadSample;
 import io.distfs.shared.inspect.MountCalls;
+import io.distfs.shared.inspect.WriteMode;
 import io.distfs.shared.libc.Accounts;
 import io.distfs.shared.mount.LocalMount;
 import io.distfs.shared.transport.AdminCall;
@@ -27,6 +28,11 @@ public record MountControl(LocalMount mount) {
 
   public MountCalls calls() {
     return ask(InspectRpcs.MOUNT_CALLS);
+  }
+
+  /** EOPNOTSUPP from a daemon of 0.4.0. */
+  public WriteMode mode() {
+    return ask(InspectRpcs.MOUNT_MODE);
   }
 
   /** In the Prometheus text format. */

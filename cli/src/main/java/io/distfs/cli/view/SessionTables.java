@@ -6,6 +6,7 @@ import io.distfs.shared.inspect.MountReport;
 import io.distfs.shared.inspect.Printable;
 import io.distfs.shared.inspect.ScopeText;
 import io.distfs.shared.inspect.SessionInfo;
+import io.distfs.shared.inspect.WriteMode;
 import java.util.List;
 
 /** The text of {@code distfs mounts} and {@code distfs locks}. Stateless. */
@@ -26,10 +27,12 @@ public final class SessionTables {
             "OPEN",
             "LOCKS",
             "DIRTY",
-            "SCOPE");
+            "SCOPE",
+            "WRITE-BEHIND");
     for (SessionInfo session : sessions) {
       Holder holder = session.holder();
       MountReport report = session.report();
+      WriteMode mode = session.mode();
       table.row(
           Long.toString(holder.session().value()),
           holder.host(),
@@ -40,7 +43,8 @@ public final class SessionTables {
           report == null ? UNKNOWN : Units.count(report.openFiles()),
           Units.count(session.locks()),
           report == null ? UNKNOWN : Units.bytes(report.dirtyBytes()),
-          ScopeText.cell(session.scope()));
+          ScopeText.cell(session.scope()),
+          mode == null ? UNKNOWN : mode.text());
     }
     return sessions.isEmpty() ? "No mounts.\n" : table.render();
   }

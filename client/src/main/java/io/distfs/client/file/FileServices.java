@@ -1,5 +1,6 @@
 package io.distfs.client.file;
 
+import io.distfs.client.lease.WriteLeases;
 import io.distfs.client.loss.LossLedger;
 import io.distfs.client.rescue.Rescue;
 
@@ -12,7 +13,8 @@ public record FileServices(
     CloseBarrier closeBarrier,
     FileTransfer transfer,
     Rescue rescue,
-    LossLedger ledger) {
+    LossLedger ledger,
+    WriteLeases leases) {
 
   /**
    * Wires them to one set of open files.
@@ -30,6 +32,7 @@ public record FileServices(
         components.closed(),
         new FileTransfer(components, events),
         rescue,
-        parts.ledger());
+        parts.ledger(),
+        parts.behind().leases());
   }
 }

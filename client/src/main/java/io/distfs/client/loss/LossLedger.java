@@ -1,5 +1,6 @@
 package io.distfs.client.loss;
 
+import io.distfs.client.call.HeldSync;
 import io.distfs.client.journal.InheritedState;
 import io.distfs.client.journal.StateJournal;
 import io.distfs.client.journal.StateRecord;
@@ -235,7 +236,7 @@ public final class LossLedger {
    * @param fileError the first that its flushes met, if any
    */
   public void reportToSyncfs(LossWatch watch, @Nullable FsException fileError) {
-    watch.report();
+    watch.report(!mount.areReported() && HeldSync.reportsErrors());
     if (fileError != null) {
       throw new FsException(fileError.errno(), "some written data is not durable", fileError);
     }

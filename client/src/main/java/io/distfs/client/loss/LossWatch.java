@@ -57,7 +57,12 @@ public final class LossWatch {
 
   /** Throws EIO if something was lost since the last time. */
   void report() {
-    WriteErrors.News news = errors.tell(seen.get(), true);
+    report(true);
+  }
+
+  /** As {@link #report()}; later opens hear of the loss too, unless it counts as reported. */
+  void report(boolean countsAsReported) {
+    WriteErrors.News news = errors.tell(seen.get(), countsAsReported);
     seen.accumulateAndGet(news.now(), Math::max);
     record();
     FsException lost = news.error();

@@ -3,6 +3,7 @@ package io.distfs.client.meta;
 import io.distfs.client.call.Background;
 import io.distfs.client.call.Cancellation;
 import io.distfs.client.call.CompoundCall;
+import io.distfs.client.call.HeldSync;
 import io.distfs.client.call.MetaCalls;
 import io.distfs.client.call.ServerCalls;
 import io.distfs.client.call.Waiting;
@@ -405,7 +406,7 @@ public final class MetadataClient implements AutoCloseable {
    * or a moment, once others have waited for so long without any.
    */
   public Duration patience() {
-    return isHard() || leaders.isHopeful() ? deadline : OUTAGE_PATIENCE;
+    return isHard() || leaders.isHopeful() ? HeldSync.limited(deadline) : OUTAGE_PATIENCE;
   }
 
   /**

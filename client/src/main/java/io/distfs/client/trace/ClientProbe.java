@@ -2,6 +2,7 @@ package io.distfs.client.trace;
 
 import io.distfs.shared.inspect.Holder;
 import io.distfs.shared.inspect.Traffic;
+import io.distfs.shared.inspect.WriteMode;
 import io.distfs.shared.key.Scope;
 import io.distfs.shared.metrics.Metrics;
 import io.distfs.shared.transport.RpcMetrics;
@@ -33,5 +34,5 @@ public interface ClientProbe {
   boolean waitsForSpace();
 
   /** Sends a report to the leader, which names the late session that this one waits for, if any. */
-  CompletableFuture<Optional<Holder>> report(Traffic totals);
+  CompletableFuture<Optional<Holder>> report(Traffic totals, WriteMode mode);
 }

@@ -9,7 +9,9 @@ import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.inspect.Holder;
 import io.distfs.shared.inspect.MountReport;
 import io.distfs.shared.inspect.Traffic;
+import io.distfs.shared.inspect.WriteMode;
 import io.distfs.shared.key.Scope;
+import io.distfs.shared.message.LeasedKeepAlive;
 import io.distfs.shared.metrics.Metrics;
 import io.distfs.shared.transport.InspectRpcs;
 import io.distfs.shared.transport.PeerRpc;
@@ -75,7 +77,7 @@ record DistfsProbe(PeerRpc rpc, MetadataClient metadata, FileServices files, Lon
   }
 
   @Override
-  public CompletableFuture<Optional<Holder>> report(Traffic totals) {
+  public CompletableFuture<Optional<Holder>> report(Traffic totals, WriteMode mode) {
     HostPort leader = metadata.leader();
     MetaSession session = metadata.observedSession();
     if (leader == null || session == null) {
@@ -88,7 +90,9 @@ record DistfsProbe(PeerRpc rpc, MetadataClient metadata, FileServices files, Lon
             totals,
             openFiles.getAsLong(),
             files.sync().dirtyBytes(),
-            files.ledger().unsavedCount());
+            files.ledger().unsavedCount(),
+            // A leader of 0.4.0 would reject the longer report.
+            files.leases().hasHint(LeasedKeepAlive.Hint.SAFE_DEFAULTS) ? mode : null);
     return rpc.question(leader, InspectRpcs.MOUNT_REPORT, report, MountReport.PERIOD);
   }
 }

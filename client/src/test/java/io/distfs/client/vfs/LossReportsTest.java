@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.distfs.client.call.HeldSync;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.clock.Deadline;
 import io.distfs.client.fake.FakeCluster;
@@ -176,6 +177,17 @@ class LossReportsTest {
 
     TestClient.assertErrno(Errno.ENOSPC, () -> vfs.write(other, 0, ByteBuffer.wrap(SMALL)));
     assertThat(vfs.write(other, 0, ByteBuffer.wrap(SMALL))).isEqualTo(SMALL.length);
+  }
+
+  @Test
+  void aSyncWhoseErrorIsDiscardedLeavesTheLossToBeReported() {
+    causeAndHeal(Loss.EXPIRED_IN_QUEUE);
+    HeldSync discarding = new HeldSync(LIMIT, () -> false);
+
+    TestClient.assertErrno(Errno.EIO, () -> discarding.run(vfs::syncAll));
+
+    TestClient.assertErrno(Errno.EIO, vfs::syncAll);
+    vfs.syncAll();
   }
 
   private void causeAndHeal(Loss loss) {

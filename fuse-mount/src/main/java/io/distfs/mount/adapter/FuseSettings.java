@@ -1,5 +1,6 @@
 package io.distfs.mount.adapter;
 
+import io.distfs.client.vfs.ClientSettings;
 import io.distfs.shared.key.UserMapping;
 import java.time.Duration;
 import java.util.List;
@@ -18,6 +19,7 @@ import java.util.Set;
  * @param unshared whether no other mount uses these files
  * @param nodes which directory is the root of the mount
  * @param mapping which users the callers act as
+ * @param syncLimit how long sync(2) and umount(2) are held without progress
  */
 public record FuseSettings(
     String mountPoint,
@@ -29,7 +31,8 @@ public record FuseSettings(
     boolean directIo,
     boolean unshared,
     NodeIds nodes,
-    UserMapping mapping) {
+    UserMapping mapping,
+    Duration syncLimit) {
   /** The type of the filesystem is {@code fuse.} and this. */
   public static final String SUBTYPE = "distfs";
 
@@ -51,7 +54,7 @@ public record FuseSettings(
     }
   }
 
-  /** Without a mapping. */
+  /** Without a mapping, and with the default deadline. */
   public FuseSettings(
       String mountPoint,
       String source,
@@ -72,12 +75,8 @@ public record FuseSettings(
         directIo,
         unshared,
         nodes,
-        UserMapping.none());
-  }
-
-  /** Whether it is a fuseblk mount, to which the kernel forwards sync(2) and umount(2). */
-  public boolean usesBlockDevice() {
-    return options.contains("blkdev");
+        UserMapping.none(),
+        ClientSettings.OPERATION_DEADLINE_DEFAULT);
   }
 
   /** The options as libfuse and fusermount may be given them. */

@@ -1,5 +1,6 @@
 package io.distfs.mount.assembly;
 
+import io.distfs.mount.point.LoopDevice;
 import io.distfs.mount.point.Unmounter;
 import io.distfs.shared.mount.MountTable;
 import java.io.IOException;
@@ -32,7 +33,7 @@ final class KernelReadahead {
     try {
       String device =
           MountTable.deviceOn(point).orElseThrow(() -> new NoSuchFileException(point.toString()));
-      String name = device.startsWith("0:") ? device : device + "-fuseblk";
+      String name = LoopDevice.isBehind(device) ? device + "-fuseblk" : device;
       Path file = Path.of("/sys/class/bdi", name, "read_ahead_kb");
       Files.writeString(file, Integer.toString(kibibytes));
     } catch (IOException e) {

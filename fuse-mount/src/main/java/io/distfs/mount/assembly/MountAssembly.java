@@ -20,9 +20,9 @@ import io.distfs.mount.config.MountSettings;
 import io.distfs.mount.config.RescueDirectories;
 import io.distfs.mount.direct.DirectMount;
 import io.distfs.mount.jnr.FuseMount;
-import io.distfs.mount.monitor.CallMonitor;
 import io.distfs.mount.monitor.MountMonitoring;
 import io.distfs.mount.option.MountOptions;
+import io.distfs.mount.point.LoopDevice;
 import io.distfs.mount.point.MountPoint;
 import io.distfs.mount.point.Unmounter;
 import io.distfs.mount.state.MountIdentity;
@@ -41,6 +41,7 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.error.Reasons;
 import io.distfs.shared.http.HttpSettings;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.inspect.WriteMode;
 import io.distfs.shared.key.Scope;
 import io.distfs.shared.key.UserMapping;
 import io.distfs.shared.metrics.Metrics;
@@ -53,6 +54,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -108,67 +110,101 @@ public final class MountAssembly {
       return SuccessorAssembly.start(predecessor, settings, machine, supervision);
     }
     Path point = MountPoint.prepare(settings.mountPoint(), settings.options().nonEmpty()).path();
-    MountSettings.Embedded embedded = settings.embedded();
-    requireOutside(point, embedded);
-    if (embedded == null) {
-      List<HostPort> servers = settings.config().get(MountKeys.SERVERS);
-      MountState state =
-          settings.config().get(MountKeys.ADAPTER) == AdapterKind.DIRECT ? createState() : null;
-      if (state != null) {
-        recorder.recordIn(state);
+    requireOutside(point, settings.embedded());
+    boolean isDirect = settings.config().get(MountKeys.ADAPTER) == AdapterKind.DIRECT;
+    MountState state = isDirect && settings.embedded() == null ? createState() : null;
+    if (state != null) {
+      recorder.recordIn(state);
+    }
+    WriteModeRule rule =
+        new WriteModeRule(
+            settings, WriteModeRule.Host.current(), state != null && supervision.hasKeeper());
+    try (LoopDevice loop = loopDevice(rule, point)) {
+      Plan plan = new Plan(point, loop, rule.mode(loop != null, false), supervision);
+      MountSettings.Embedded embedded = settings.embedded();
+      return embedded == null
+          ? startRemote(settings, plan, machine, state, onWait)
+          : startEmbedded(settings, plan, embedded);
+    }
+  }
+
+  /** Null if the mount is to be of type fuse. Only {@code -o blkdev} insists on a device. */
+  private static @Nullable LoopDevice loopDevice(WriteModeRule rule, Path point) {
+    boolean isRequired = rule.settings().options().forFuse().contains("blkdev");
+    try {
+      return isRequired || rule.prefersBlockDevice()
+          ? LoopDevice.attachFor(source(rule.settings()), point)
+          : null;
+    } catch (FsException e) {
+      if (isRequired) {
+        throw e;
       }
-      StateJournal journal = state == null ? StateJournal.NONE : state.records();
-      MountSettings effective = settings;
-      ResumableClient client =
+      LOG.info("mounting as type fuse: {}", e.detail());
+      return null;
+    }
+  }
+
+  private static RunningMount startRemote(
+      MountSettings settings,
+      Plan plan,
+      @Nullable Machine machine,
+      @Nullable MountState state,
+      Consumer<String> onWait) {
+    StateJournal journal = state == null ? StateJournal.NONE : state.records();
+    MountSettings effective = settings;
+    ResumableClient client =
+        connect(
+            settings,
+            clientSettings(settings, plan.point, plan.mode).withMachine(machine),
+            journal,
+            onWait);
+    if (client.monitored().probe().hasReadOnlyKey()
+        && !settings.options().forFuse().contains("ro")) {
+      LOG.info("this machine's key is read-only: mounting with -o ro");
+      client.monitored().vfs().close(GIVE_UP_MAX); // it is set up to update atimes
+      effective = settings.readOnly();
+      client =
           connect(
-              settings,
-              clientSettings(settings, servers, point).withMachine(machine),
+              effective,
+              clientSettings(effective, plan.point, plan.mode).withMachine(machine),
               journal,
               onWait);
-      if (client.monitored().probe().hasReadOnlyKey()
-          && !settings.options().forFuse().contains("ro")) {
-        LOG.info("this machine's key is read-only: mounting with -o ro");
-        client.monitored().vfs().close(GIVE_UP_MAX); // it is set up to update atimes
-        effective = settings.readOnly();
-        client =
-            connect(
-                effective,
-                clientSettings(effective, servers, point).withMachine(machine),
-                journal,
-                onWait);
-      }
-      return withServers(
-          effective,
-          point,
-          new Backend(
-              servers,
-              client.monitored(),
-              null,
-              state == null ? null : new DirectMount.Recording(client, state)),
-          supervision);
     }
+    return withServers(
+        effective,
+        plan,
+        new Backend(
+            client.monitored(),
+            null,
+            state == null ? null : new DirectMount.Recording(client, state)));
+  }
+
+  private static RunningMount startEmbedded(
+      MountSettings settings, Plan plan, MountSettings.Embedded embedded) {
     EmbeddedServer server =
         EmbeddedServer.start(
             embedded.data(),
             embedded.listen(),
-            cause -> embeddedFailed(embedded.data(), point, cause));
+            cause -> embeddedFailed(embedded.data(), plan.point, cause));
     try {
-      List<HostPort> itself = List.of(embedded.listen());
       DistfsClient.Monitored client =
           DistfsClient.connectMonitored(
-              clientSettings(settings, itself, point),
+              clientSettings(settings, plan.point, plan.mode),
               settings.config().get(MountKeys.OPERATION_DEADLINE),
               LOG::debug);
-      return withServers(settings, point, new Backend(itself, client, server, null), supervision);
+      return withServers(settings, plan, new Backend(client, server, null));
     } catch (RuntimeException e) {
       server.close();
       throw e;
     }
   }
 
+  /** What is decided about a new mount before it has servers. */
+  private record Plan(
+      Path point, @Nullable LoopDevice loop, WriteMode mode, Supervision supervision) {}
+
   /** What a new mount is served from. */
   private record Backend(
-      List<HostPort> servers,
       DistfsClient.Monitored client,
       @Nullable EmbeddedServer server,
       DirectMount.@Nullable Recording recording) {}
@@ -243,9 +279,8 @@ public final class MountAssembly {
         cause);
   }
 
-  private static RunningMount withServers(
-      MountSettings settings, Path point, Backend backend, Supervision supervision) {
-    List<HostPort> servers = backend.servers;
+  private static RunningMount withServers(MountSettings settings, Plan plan, Backend backend) {
+    Path point = plan.point;
     EmbeddedServer server = backend.server;
     MountSettings.Embedded embedded = settings.embedded();
     Vfs vfs = frontOf(settings, backend.client);
@@ -262,16 +297,17 @@ public final class MountAssembly {
         TopFolder.giveToMaker(
             vfs, ProcessFiles.SELF.directory()); // which belongs to the mounting user
       }
-      monitoring = monitoring(settings.http(settings.config()), backend.client.probe(), server);
+      monitoring =
+          monitoring(settings.http(settings.config()), backend.client.probe(), plan.mode, server);
       monitoring.calls().setSlowCall(settings.config().get(MountKeys.SLOW_CALL));
       InodeId root = Subdirectory.find(vfs, settings.config().get(MountKeys.SUBDIR));
+      FuseSettings kernel = fuseSettings(settings, point, root, scope);
       FuseAdapter fuse =
-          open(
-              fuseSettings(settings, servers, point, root, scope),
-              settings.config(),
-              vfs,
-              monitoring.calls(),
-              backend.recording);
+          switch (settings.config().get(MountKeys.ADAPTER)) {
+            case DIRECT ->
+                DirectMount.open(kernel, vfs, monitoring.calls(), backend.recording, plan.loop);
+            case JNR -> FuseMount.open(kernel, vfs, monitoring.calls());
+          };
       String device = Unmounter.of(point).device();
       awaitAnswer(point);
       TransferableMount transferable = null;
@@ -303,7 +339,7 @@ public final class MountAssembly {
                   deadline,
                   server == null ? () -> {} : server::close,
                   monitoring,
-                  new Tenure(device, transferable, supervision),
+                  new Tenure(device, transferable, plan.supervision),
                   () -> {}));
       KeyLink.publish(device, settings.config().get(MountKeys.KEY).orElse(null));
       KernelReadahead.raise(
@@ -311,7 +347,7 @@ public final class MountAssembly {
           settings.config().get(MountKeys.ADAPTER) == AdapterKind.DIRECT
               ? KernelReadahead.KIBIBYTES_DIRECT
               : KernelReadahead.KIBIBYTES_JNR);
-      LOG.info("{} is mounted, from {}", point, names(servers));
+      LOG.info("{} is mounted, from {}", point, names(settings.servers()));
       return mount;
     } catch (RuntimeException e) {
       if (monitoring != null) {
@@ -327,26 +363,16 @@ public final class MountAssembly {
   }
 
   static MountMonitoring monitoring(
-      @Nullable HttpSettings http, ClientProbe client, @Nullable EmbeddedServer server) {
-
+      @Nullable HttpSettings http,
+      ClientProbe client,
+      WriteMode mode,
+      @Nullable EmbeddedServer server) {
     if (server != null) { // which already measures the requests of this process
-      return new MountMonitoring(client, server.metrics(), http, server.routes());
+      return new MountMonitoring(client, mode, server.metrics(), http, server.routes());
     }
     Metrics metrics = new Metrics();
     client.measureWith(new RpcMetrics(metrics));
-    return new MountMonitoring(client, metrics, http, Map.of());
-  }
-
-  private static FuseAdapter open(
-      FuseSettings fuse,
-      Config config,
-      Vfs vfs,
-      CallMonitor calls,
-      DirectMount.@Nullable Recording recording) {
-    return switch (config.get(MountKeys.ADAPTER)) {
-      case DIRECT -> DirectMount.open(fuse, vfs, calls, recording);
-      case JNR -> FuseMount.open(fuse, vfs, calls);
-    };
+    return new MountMonitoring(client, mode, metrics, http, Map.of());
   }
 
   /** What servers on other machines know this one by; null where the only one is in here. */
@@ -364,17 +390,15 @@ public final class MountAssembly {
         : recorded.restore(key, servers, user);
   }
 
-  static ClientSettings clientSettings(MountSettings settings, List<HostPort> servers, Path point) {
+  static ClientSettings clientSettings(MountSettings settings, Path point, WriteMode mode) {
     Config config = settings.config();
-    List<String> options = settings.options().forFuse();
-    boolean waits = options.contains("sync") || options.contains("dirsync");
     Optional<Path> rescue =
         config
             .get(MountKeys.RESCUE_DIRECTORY)
             .filter(
                 directory -> !settings.origin().isRecovered() || !Files.isRegularFile(directory));
     return new ClientSettings(
-            servers,
+            settings.servers(),
             Machine.hostName() + ":" + point,
             config.get(MountKeys.HARD)
                 ? ClientSettings.NO_DEADLINE
@@ -387,8 +411,8 @@ public final class MountAssembly {
             accessTimes(settings),
             config.get(MountKeys.LOCAL_READS),
             config.get(MountKeys.SERVER_USER))
-        .withWriteBehind(!waits && config.get(MountKeys.WRITE_BEHIND))
-        .withWriteBehindUntilClose(!waits)
+        .withWriteBehind(mode.writesBehind())
+        .withWriteBehindUntilClose(!settings.options().isSynchronous())
         .withSoft(settings.options().soft())
         .withRescueDirectories(RescueDirectories.of(rescue, point, Unmounter.isRoot()));
   }
@@ -403,15 +427,11 @@ public final class MountAssembly {
   }
 
   static FuseSettings fuseSettings(
-      MountSettings settings,
-      List<HostPort> servers,
-      Path point,
-      InodeId root,
-      @Nullable Scope scope) {
+      MountSettings settings, Path point, InodeId root, @Nullable Scope scope) {
     Config config = settings.config();
     return new FuseSettings(
         point.toString(),
-        settings.source() == null ? names(servers) : settings.source(),
+        source(settings),
         SecurityLabels.knownOf(
             settings.options().forFuseWith(config.get(MountKeys.SUID), config.get(MountKeys.DEV))),
         config.get(MountKeys.THREADS),
@@ -420,7 +440,8 @@ public final class MountAssembly {
         settings.options().directIo(),
         config.get(MountKeys.UNSHARED),
         new NodeIds(root),
-        scope == null ? UserMapping.none() : scope.mapping());
+        scope == null ? UserMapping.none() : scope.mapping(),
+        config.get(MountKeys.OPERATION_DEADLINE));
   }
 
   /** The kernel shows the mount before the first request is answered; callers want it to work. */
@@ -434,8 +455,19 @@ public final class MountAssembly {
     }
   }
 
-  /** Servers as the table of mounts shows them. */
-  public static String names(List<HostPort> servers) {
+  /** What the table of mounts shows: by default, as many servers as type fuseblk allows. */
+  public static String source(MountSettings settings) {
+    if (settings.source() != null) {
+      return settings.source();
+    }
+    List<HostPort> servers = new ArrayList<>(settings.servers());
+    while (servers.size() > 1 && names(servers).length() > LoopDevice.SOURCE_BYTES_MAX) {
+      servers.removeLast();
+    }
+    return names(servers);
+  }
+
+  private static String names(List<HostPort> servers) {
     return servers.stream().map(HostPort::toString).collect(Collectors.joining(","));
   }
 }

@@ -106,6 +106,7 @@ public final class RunningMount {
 
   /** Unmounts an idle mount, and has {@link #leave} pass on a busy one. */
   public void prepareRestart() {
+    expectOwnUnmount();
     if (isThere() && !Unmounter.of(point).unmountIfIdle()) {
       parts.tenure().expectRestart();
     }
@@ -149,6 +150,7 @@ public final class RunningMount {
   public List<String> unmount() throws InterruptedException {
     if (!parts.fuse().awaitEnd(Duration.ZERO) && isThere()) {
       try {
+        expectOwnUnmount();
         Unmounter.of(point).unmount();
       } catch (RuntimeException | Error e) { // no thread for umount: what is written is saved still
         LOG.error("{} cannot be unmounted", point, e);
@@ -159,6 +161,12 @@ public final class RunningMount {
       LOG.warn("files on {} are still open; further calls on them fail", point);
     }
     return end(quiet);
+  }
+
+  private void expectOwnUnmount() {
+    if (parts.fuse() instanceof DirectMount direct) {
+      direct.expectOwnUnmount();
+    }
   }
 
   private boolean isDisconnected() {

@@ -8,6 +8,7 @@ import io.distfs.mount.config.MountSettings;
 import io.distfs.mount.direct.DirectMount;
 import io.distfs.mount.monitor.MountMonitoring;
 import io.distfs.mount.option.MountOptions;
+import io.distfs.mount.point.LoopDevice;
 import io.distfs.mount.point.Unmounter;
 import io.distfs.mount.state.MountIdentity;
 import io.distfs.mount.state.MountState;
@@ -16,13 +17,12 @@ import io.distfs.mount.takeover.Predecessor;
 import io.distfs.mount.takeover.Supervision;
 import io.distfs.mount.takeover.Tenure;
 import io.distfs.mount.takeover.TransferableMount;
-import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.config.Config;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.http.HttpSettings;
 import io.distfs.shared.http.WebServer;
+import io.distfs.shared.inspect.WriteMode;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -38,6 +38,9 @@ import org.slf4j.LoggerFactory;
  */
 final class SuccessorAssembly {
   private static final Logger LOG = LoggerFactory.getLogger(SuccessorAssembly.class);
+
+  /** A mount of 0.4.0 lacks this entry among its fixed settings, and its daemons ignore it. */
+  private static final String WRITE_MODE_DEFAULT = "the default of write-behind";
 
   private SuccessorAssembly() {}
 
@@ -56,21 +59,28 @@ final class SuccessorAssembly {
         settings.origin().isRecovered()
             ? settings.http(config)
             : orRefuse(() -> check(identity, settings));
-    List<HostPort> servers = config.get(MountKeys.SERVERS);
+    boolean isFuseblk = LoopDevice.isBehind(identity.device());
+    if (isFuseblk) {
+      LoopDevice.holdMountNamespace();
+    }
+    WriteMode mode =
+        new WriteModeRule(settings, WriteModeRule.Host.current(), supervision.hasKeeper())
+            .mode(isFuseblk, !identity.fixed().containsKey(WRITE_MODE_DEFAULT));
     ResumableClient client =
         ResumableClient.successor(
             identity.cluster(),
-            MountAssembly.clientSettings(settings, servers, identity.point()).withMachine(machine),
+            MountAssembly.clientSettings(settings, identity.point(), mode).withMachine(machine),
             state.records());
     client.inheritScope(identity.scope());
     Vfs vfs = MountAssembly.frontOf(settings, client.monitored());
-    MountMonitoring monitoring = MountAssembly.monitoring(null, client.monitored().probe(), null);
+    MountMonitoring monitoring =
+        MountAssembly.monitoring(null, client.monitored().probe(), mode, null);
     monitoring.calls().setSlowCall(config.get(MountKeys.SLOW_CALL));
     DirectMount fuse =
         DirectMount.successor(
             predecessor.device(),
             MountAssembly.fuseSettings(
-                settings, servers, identity.point(), identity.root(), identity.scope()),
+                settings, identity.point(), identity.root(), identity.scope()),
             vfs,
             monitoring.calls(),
             new DirectMount.Recording(client, state));
@@ -101,27 +111,20 @@ final class SuccessorAssembly {
   /** The settings that the kernel or the session depend on. */
   static Map<String, String> fixed(MountSettings settings) {
     Config config = settings.config();
-    return Map.of(
-        "key",
-        config.get(MountKeys.KEY).orElseGet(Machine::usualKey).toString(),
-        "subdir",
-        Path.of("/", config.get(MountKeys.SUBDIR)).normalize().toString(),
-        "unshared",
-        config.get(MountKeys.UNSHARED).toString(),
-        "adapter",
-        config.get(MountKeys.ADAPTER).name().toLowerCase(Locale.ROOT),
-        MountKeys.ACCESS_TIME.name(),
-        config.get(MountKeys.ACCESS_TIME).name().toLowerCase(Locale.ROOT),
-        "direct_io",
-        Boolean.toString(settings.options().directIo()),
-        "--embedded",
-        Boolean.toString(settings.embedded() != null),
-        MountKeys.SUID.name(),
-        config.get(MountKeys.SUID).toString(),
-        MountKeys.DEV.name(),
-        config.get(MountKeys.DEV).toString(),
-        "the kernel's options",
-        comparable(settings.options()));
+    return Map.ofEntries(
+        Map.entry("key", config.get(MountKeys.KEY).orElseGet(Machine::usualKey).toString()),
+        Map.entry("subdir", Path.of("/", config.get(MountKeys.SUBDIR)).normalize().toString()),
+        Map.entry("unshared", config.get(MountKeys.UNSHARED).toString()),
+        Map.entry("adapter", config.get(MountKeys.ADAPTER).name().toLowerCase(Locale.ROOT)),
+        Map.entry(
+            MountKeys.ACCESS_TIME.name(),
+            config.get(MountKeys.ACCESS_TIME).name().toLowerCase(Locale.ROOT)),
+        Map.entry("direct_io", Boolean.toString(settings.options().directIo())),
+        Map.entry("--embedded", Boolean.toString(settings.embedded() != null)),
+        Map.entry(MountKeys.SUID.name(), config.get(MountKeys.SUID).toString()),
+        Map.entry(MountKeys.DEV.name(), config.get(MountKeys.DEV).toString()),
+        Map.entry("the kernel's options", comparable(settings.options())),
+        Map.entry(WRITE_MODE_DEFAULT, "auto"));
   }
 
   /**

@@ -216,7 +216,7 @@ final class MountCommand implements Callable<Integer> {
         && !settings.config().isGiven(MountKeys.SUBDIR)
         && MountPoint.isServedFrom(
             settings.mountPoint(),
-            MountAssembly.names(settings.config().get(MountKeys.SERVERS)),
+            MountAssembly.source(settings),
             top -> ScopedMounts.isTreeOfKey(top, settings.config()));
   }
 

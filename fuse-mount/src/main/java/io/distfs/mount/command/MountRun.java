@@ -106,7 +106,6 @@ final class MountRun {
     } finally {
       boolean _ = starting.cancel(false); // unless it is complete
     }
-    KernelWarnings.of(settings.options(), System.getProperty("os.version")).ifPresent(this::warn);
     KernelWarnings.of(KernelTimeouts.current(), mount.hasNegotiatedTimeout()).ifPresent(this::warn);
     if (!inForeground) {
       ProcessSession.detach();

@@ -25,7 +25,8 @@ record Upgrade(Duration limit) {
     if (mount == null) {
       throw new FsException(
           Errno.ENOENT,
-          point + " is not a DistFS mount point; 'findmnt -t fuse.distfs' lists them");
+          point
+              + " is not a DistFS mount point; 'findmnt -t fuse.distfs,fuseblk.distfs' lists them");
     }
     return upgrade(point, mount);
   }

@@ -214,13 +214,13 @@ public final class MountKeys {
           "Age at which dirty data is flushed; values above 1s count as 1s.");
 
   /** What is waited for. */
-  public static final ConfigKey<Boolean> WRITE_BEHIND =
+  public static final ConfigKey<Optional<Boolean>> WRITE_BEHIND =
       ConfigKey.of(
           "write-behind",
-          ConfigType.FLAG,
-          "true",
-          "Let close, mkdir and other small changes return before they are committed; fsync"
-              + " waits for them.");
+          ConfigType.orNone("auto", ConfigType.FLAG),
+          "auto",
+          "Let close, mkdir and other small changes return before they are committed; auto does"
+              + " so where sync waits for them, and they outlive the daemon and the job.");
 
   /** Where undeliverable content is saved. */
   public static final ConfigKey<Optional<Path>> RESCUE_DIRECTORY =

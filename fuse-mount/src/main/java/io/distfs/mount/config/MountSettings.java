@@ -46,6 +46,11 @@ public record MountSettings(
    */
   public record Embedded(Path data, HostPort listen) {}
 
+  /** The servers that it connects to first. */
+  public List<HostPort> servers() {
+    return embedded == null ? config.get(MountKeys.SERVERS) : List.of(embedded.listen());
+  }
+
   /** The HTTP settings of this or a reloaded configuration; null if HTTP is off. */
   public @Nullable HttpSettings http(Config values) {
     return HttpKeys.settings(values, MountKeys.HTTP, embedded == null ? null : embedded.listen());

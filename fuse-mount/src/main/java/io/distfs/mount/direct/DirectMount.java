@@ -13,6 +13,7 @@ import io.distfs.mount.monitor.CallMonitor;
 import io.distfs.mount.pagecache.BlockedCaller;
 import io.distfs.mount.pagecache.KernelFiles;
 import io.distfs.mount.point.KernelTimeouts;
+import io.distfs.mount.point.LoopDevice;
 import io.distfs.mount.point.Unmounter;
 import io.distfs.mount.state.MountState;
 import io.distfs.shared.error.Errno;
@@ -39,6 +40,7 @@ public final class DirectMount implements FuseAdapter {
   private final HeldLookups lookups = new HeldLookups();
   private final Notifications notifications;
   private final KernelFiles kernel;
+  private final SyncOperations syncs;
 
   private final DeviceTransfer transfer;
 
@@ -86,10 +88,12 @@ public final class DirectMount implements FuseAdapter {
                 negotiation.has(Feature.DIRECT_IO_ALLOW_MMAP)));
     vfs.onInvalidate(kernel.listener());
     UserFilter users = new UserFilter(settings.options().contains("allow_root"), Accounts.own());
+    this.syncs = new SyncOperations(vfs, settings.syncLimit());
     Dispatcher dispatcher =
         new Dispatcher(
             vfs,
             settings,
+            syncs,
             new Dispatcher.Parts(
                 negotiation,
                 lookups,
@@ -141,13 +145,21 @@ public final class DirectMount implements FuseAdapter {
    * @throws FsException with what stood in the way
    */
   public static DirectMount open(FuseSettings settings, Vfs vfs) {
-    return open(settings, vfs, new CallMonitor(new Metrics()), null);
+    return open(settings, vfs, new CallMonitor(new Metrics()), null, null);
   }
 
-  /** As {@link #open(FuseSettings, Vfs)}, with its calls recorded by this monitor. */
+  /**
+   * As {@link #open(FuseSettings, Vfs)}, with its calls recorded by this monitor.
+   *
+   * @param loop the device for type fuseblk; null for type fuse
+   */
   public static DirectMount open(
-      FuseSettings settings, Vfs vfs, CallMonitor calls, @Nullable Recording recording) {
-    Device device = Mounter.forThisUser().mount(settings);
+      FuseSettings settings,
+      Vfs vfs,
+      CallMonitor calls,
+      @Nullable Recording recording,
+      @Nullable LoopDevice loop) {
+    Device device = Mounter.forThisUser(loop).mount(settings);
     boolean agreed = false;
     try {
       Negotiation negotiation = negotiate(device, settings);
@@ -186,6 +198,11 @@ public final class DirectMount implements FuseAdapter {
   /** How its device passes between daemons. */
   public DeviceTransfer transfer() {
     return transfer;
+  }
+
+  /** This daemon is about to unmount, and flushes afterwards: umount(2) need not wait for that. */
+  public void expectOwnUnmount() {
+    syncs.expectOwnUnmount();
   }
 
   /** Whether the mount's first daemon asked the kernel for the longest request timeout. */

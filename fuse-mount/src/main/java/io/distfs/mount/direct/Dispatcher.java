@@ -33,6 +33,7 @@ final class Dispatcher implements Workers.Dispatch {
   private final NodeOperations nodes;
   private final NameOperations names;
   private final FileOperations files;
+  private final SyncOperations syncs;
   private final DirectoryOperations directories;
   private final XattrOperations xattrs;
   private final IoctlOperations ioctls;
@@ -65,7 +66,8 @@ final class Dispatcher implements Workers.Dispatch {
       DirectoryNodes directories,
       Handles handles) {}
 
-  Dispatcher(Vfs vfs, FuseSettings settings, Parts parts) {
+  Dispatcher(Vfs vfs, FuseSettings settings, SyncOperations syncs, Parts parts) {
+    this.syncs = syncs;
     this.handles = parts.handles();
     this.kernel = parts.kernel();
     this.open = handles.files();
@@ -177,7 +179,8 @@ final class Dispatcher implements Workers.Dispatch {
       case Opcodes.FLUSH -> files.flush(exchange);
       case Opcodes.RELEASE -> files.release(exchange);
       case Opcodes.FSYNC -> files.sync(exchange);
-      case Opcodes.SYNCFS, Opcodes.DESTROY -> files.syncAll(exchange);
+      case Opcodes.SYNCFS -> syncs.syncAll(exchange);
+      case Opcodes.DESTROY -> syncs.destroy(exchange);
       case Opcodes.FALLOCATE -> files.allocate(exchange);
       case Opcodes.LSEEK -> files.seek(exchange);
       case Opcodes.COPY_FILE_RANGE, Opcodes.COPY_FILE_RANGE_64 -> files.copyRange(exchange);

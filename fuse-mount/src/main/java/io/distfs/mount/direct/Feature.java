@@ -56,7 +56,9 @@ enum Feature {
   ALLOW_IDMAP(40, true, "volumes of containers with users of their own; the kernel judges alone"),
   OVER_IO_URING(41, false, "off by default in kernels"),
   REQUEST_TIMEOUT(
-      42, true, "the longest in place of the machine's default: lock waits have no end");
+      42, true, "the longest in place of the machine's default: lock waits have no end"),
+  HAS_IO_URING_BUFPOOL(43, false, "io_uring only"),
+  HAS_SYNCFS(44, true, "sync and syncfs wait without a loop device; offered to root only");
 
   /** The bit, of 64: the first 32 travel in flags, the others in flags2. */
   final long bit;

@@ -262,11 +262,6 @@ final class FileOperations {
     boolean _ = exchange.ok();
   }
 
-  void syncAll(Exchange exchange) {
-    vfs.syncAll();
-    boolean _ = exchange.ok();
-  }
-
   void allocate(Exchange exchange) {
     dropPrivilegesUnlessCapable(exchange, exchange.node());
     var range =

@@ -10,9 +10,14 @@ import io.distfs.shared.libc.RawFile;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
-/** Mounting by mount(2), for the superuser. Stateless. */
-final class MountCall implements Mounter {
+/**
+ * Mounting by mount(2), for the superuser.
+ *
+ * @param loop the device for type fuseblk; null for type fuse
+ */
+record MountCall(@Nullable LoopDevice loop) implements Mounter {
   /** MS_ flags of sys/mount.h. */
   private static final Map<String, Long> FLAGS =
       Map.of(
@@ -34,13 +39,12 @@ final class MountCall implements Mounter {
     boolean mounted = false;
     try {
       String data = data(settings.options(), device);
-      if (settings.usesBlockDevice()) {
+      if (loop != null) {
         String blockData = data + ",blksize=" + RawFile.pageBytes();
-        try (LoopDevice loop = LoopDevice.attach()) {
-          loop.mountAs(settings.source(), () -> call(settings, "fuseblk", blockData));
-        }
+        LoopDevice.holdMountNamespace();
+        loop.mountAs(settings.source(), () -> call(settings, LoopDevice.TYPE, blockData));
       } else {
-        call(settings, "fuse", data);
+        call(settings, "fuse." + FuseSettings.SUBTYPE, data);
       }
       mounted = true;
       return device;
@@ -54,11 +58,7 @@ final class MountCall implements Mounter {
   private static void call(FuseSettings settings, String type, String data) {
     long result =
         LibC.MOUNT.tryCall(
-            settings.source(),
-            settings.mountPoint(),
-            type + "." + FuseSettings.SUBTYPE,
-            flags(settings.options()),
-            data);
+            settings.source(), settings.mountPoint(), type, flags(settings.options()), data);
     if (result < 0) {
       Errno errno = LibC.errno(result);
       throw new FsException(

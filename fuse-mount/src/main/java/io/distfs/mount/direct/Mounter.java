@@ -1,9 +1,11 @@
 package io.distfs.mount.direct;
 
 import io.distfs.mount.adapter.FuseSettings;
+import io.distfs.mount.point.LoopDevice;
 import io.distfs.mount.point.Unmounter;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import org.jspecify.annotations.Nullable;
 
 /** Mounts, and gives back the device the kernel's requests come from. */
 interface Mounter {
@@ -17,8 +19,8 @@ interface Mounter {
   Device mount(FuseSettings settings);
 
   /** The way that this user has: the system call for root, else the setuid tool fusermount3. */
-  static Mounter forThisUser() {
-    return Unmounter.isRoot() ? new MountCall() : new Fusermount();
+  static Mounter forThisUser(@Nullable LoopDevice loop) {
+    return Unmounter.isRoot() ? new MountCall(loop) : new Fusermount();
   }
 
   /** What only libfuse's tools can do. */

@@ -58,6 +58,7 @@ final class ResentRequests {
           Opcodes.SETLK,
           Opcodes.SETLKW,
           Opcodes.SETATTR,
+          Opcodes.DESTROY,
           Opcodes.INTERRUPT ->
           true;
       case Opcodes.WRITE ->

@@ -89,7 +89,7 @@ public final class FuseMount implements FuseAdapter {
 
   /** As {@link #open(FuseSettings, Vfs)}, with its calls recorded by this monitor. */
   public static FuseMount open(FuseSettings settings, Vfs vfs, CallMonitor calls) {
-    if (settings.usesBlockDevice()) {
+    if (settings.options().contains("blkdev")) {
       throw new FsException(
           Errno.EINVAL, "-o blkdev needs the direct adapter; leave out --adapter jnr");
     }

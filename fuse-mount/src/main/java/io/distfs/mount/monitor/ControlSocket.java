@@ -1,6 +1,7 @@
 package io.distfs.mount.monitor;
 
 import io.distfs.shared.dump.ProcessDump;
+import io.distfs.shared.inspect.WriteMode;
 import io.distfs.shared.metrics.Metrics;
 import io.distfs.shared.route.Routes;
 import io.distfs.shared.transport.AdminSocket;
@@ -35,13 +36,13 @@ final class ControlSocket implements AutoCloseable {
    * Binds under a private name first. Closing removes that name, whereas the public one may by then
    * belong to a new mount with the same device number.
    */
-  ControlSocket(Path path, CallMonitor calls, Metrics metrics) throws IOException {
+  ControlSocket(Path path, CallMonitor calls, Metrics metrics, WriteMode mode) throws IOException {
     Files.createDirectories(
         path.getParent(),
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     this.path = path;
     Path bound = Path.of(path + "." + ProcessHandle.current().pid());
-    this.socket = AdminSocket.bind(bound, Identity.client(), handlers(calls, metrics));
+    this.socket = AdminSocket.bind(bound, Identity.client(), handlers(calls, metrics, mode));
     try {
       this.identity = Files.getAttribute(bound, "fileKey");
       Files.move(bound, path, StandardCopyOption.ATOMIC_MOVE);
@@ -51,10 +52,12 @@ final class ControlSocket implements AutoCloseable {
     }
   }
 
-  private static Map<MessageKind, RequestHandler> handlers(CallMonitor calls, Metrics metrics) {
+  private static Map<MessageKind, RequestHandler> handlers(
+      CallMonitor calls, Metrics metrics, WriteMode mode) {
     Routes routes = new Routes();
     ProcessDump.register(routes, metrics);
     routes.serve(InspectRpcs.MOUNT_CALLS, _ -> calls.calls());
+    routes.serve(InspectRpcs.MOUNT_MODE, _ -> mode);
     routes.handle(
         InspectRpcs.MOUNT_LOAD,
         (interval, call) -> call.replyLater(calls.watchUntil(after(interval))));

@@ -6,6 +6,7 @@ import io.distfs.shared.http.Endpoints;
 import io.distfs.shared.http.HttpSettings;
 import io.distfs.shared.http.Route;
 import io.distfs.shared.http.WebServer;
+import io.distfs.shared.inspect.WriteMode;
 import io.distfs.shared.libc.Accounts;
 import io.distfs.shared.metrics.Metrics;
 import io.distfs.shared.mount.LocalMount;
@@ -29,6 +30,7 @@ public final class MountMonitoring implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MountMonitoring.class);
 
   private final ClientProbe client;
+  private final WriteMode mode;
   private final Metrics metrics;
   private final CallMonitor calls;
   private final MountReporter reporter;
@@ -47,13 +49,15 @@ public final class MountMonitoring implements AutoCloseable {
    */
   public MountMonitoring(
       ClientProbe client,
+      WriteMode mode,
       Metrics metrics,
       @Nullable HttpSettings http,
       Map<String, Route> serverRoutes) {
     this.client = client;
+    this.mode = mode;
     this.metrics = metrics;
     this.calls = new CallMonitor(metrics);
-    this.reporter = new MountReporter(client, calls);
+    this.reporter = new MountReporter(client, calls, mode);
     client.exportTo(metrics);
     this.routes = new HashMap<>(serverRoutes);
     routes.putAll(Endpoints.of(metrics, reporter::notReady));
@@ -83,13 +87,15 @@ public final class MountMonitoring implements AutoCloseable {
 
   /** The filesystem is mounted, as the device {@code major:minor} if that is known. */
   public void mounted(@Nullable String device) {
+    LOG.info("write-behind is {}", mode.text());
     var _ =
         timer.scheduleWithFixedDelay(
             reporter, 0, MountReporter.TICK.toMillis(), TimeUnit.MILLISECONDS);
     if (device != null) {
       try {
         control =
-            new ControlSocket(LocalMount.controlSocket(device, Accounts.own()), calls, metrics);
+            new ControlSocket(
+                LocalMount.controlSocket(device, Accounts.own()), calls, metrics, mode);
       } catch (IOException | FsException e) {
         LOG.info(
             "no control socket, so distfs why and top cannot see this mount: {}", e.toString());

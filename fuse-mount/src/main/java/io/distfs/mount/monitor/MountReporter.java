@@ -4,6 +4,7 @@ import io.distfs.client.trace.ClientProbe;
 import io.distfs.shared.inspect.Holder;
 import io.distfs.shared.inspect.MountReport;
 import io.distfs.shared.inspect.WaitReason;
+import io.distfs.shared.inspect.WriteMode;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -19,12 +20,14 @@ final class MountReporter implements Runnable {
 
   private final ClientProbe client;
   private final CallMonitor calls;
+  private final WriteMode mode;
   private final AtomicBoolean inFlight = new AtomicBoolean();
   private long dueNanos = System.nanoTime();
   private boolean knewLeader = true;
   private volatile boolean leaderless;
 
-  MountReporter(ClientProbe client, CallMonitor calls) {
+  MountReporter(ClientProbe client, CallMonitor calls, WriteMode mode) {
+    this.mode = mode;
     this.client = client;
     this.calls = calls;
   }
@@ -60,7 +63,7 @@ final class MountReporter implements Runnable {
     boolean isDue = now - dueNanos >= 0 || calls.waitsForServers();
     if (isDue && !inFlight.get()) {
       dueNanos = now + MountReport.PERIOD.toNanos();
-      CompletableFuture<Optional<Holder>> response = client.report(calls.totals());
+      CompletableFuture<Optional<Holder>> response = client.report(calls.totals(), mode);
       inFlight.set(true);
       var _ = response.thenAccept(this::blame).whenComplete((_, failure) -> ended(failure));
     }

@@ -22,13 +22,15 @@ import java.util.regex.Pattern;
  * @param directIo whether every file is opened past the page cache
  * @param nonEmpty whether the mount may hide what is in its folder
  * @param soft whether changes that were sent time out too
+ * @param avoidsBlockDevice whether root mounts as fuse even where fuseblk is possible
  */
 public record MountOptions(
     List<String> forFuse,
     Map<String, String> settings,
     boolean directIo,
     boolean nonEmpty,
-    boolean soft) {
+    boolean soft,
+    boolean avoidsBlockDevice) {
   /** The key of mount.yaml that says when reading moves a time of access. */
   public static final String ACCESS_TIME_KEY = "access-time";
 
@@ -137,7 +139,12 @@ public record MountOptions(
     List<String> options = new ArrayList<>(forFuse);
     options.removeAll(List.of("rw", "ro"));
     options.add("ro");
-    return new MountOptions(options, settings, directIo, nonEmpty, soft);
+    return new MountOptions(options, settings, directIo, nonEmpty, soft, avoidsBlockDevice);
+  }
+
+  /** Whether the options ask for every change of a name to be committed before it returns. */
+  public boolean isSynchronous() {
+    return forFuse.contains("sync") || forFuse.contains("dirsync");
   }
 
   /** {@link #forFuse} with the configured values of {@link #PRIVILEGES}. */
@@ -174,6 +181,7 @@ public record MountOptions(
             .forEach(key -> settings.put(key, Boolean.toString(option.equals(key))));
       } else if (option.equals("direct_io")
           || option.equals("nonempty")
+          || option.equals("no_blkdev")
           || option.equals("no_" + ALLOW_OTHER)
           || option.equals("no_" + DEFAULT_PERMISSIONS)) {
         switches.add(option);
@@ -191,7 +199,7 @@ public record MountOptions(
                 + option
                 + "'; known are those of mount(8), allow_other, no_allow_other, allow_root,"
                 + " default_permissions, no_default_permissions, auto_unmount, direct_io, nonempty,"
-                + " blkdev, hard, soft, and the keys of mount.yaml as key=value");
+                + " blkdev, no_blkdev, hard, soft, and the keys of mount.yaml as key=value");
       }
     }
 
@@ -232,7 +240,12 @@ public record MountOptions(
         fuse.add("nonempty");
       }
       return new MountOptions(
-          fuse, settings, switches.contains("direct_io"), nonEmpty, switches.contains("soft"));
+          fuse,
+          settings,
+          switches.contains("direct_io"),
+          nonEmpty,
+          switches.contains("soft"),
+          switches.contains("no_blkdev"));
     }
 
     private static boolean isForOthers(String option, String name) {

@@ -7,6 +7,8 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.libc.FileDescriptors;
 import io.distfs.shared.libc.LibC;
+import io.distfs.shared.libc.OpenFlags;
+import io.distfs.shared.proc.ProcessFiles;
 import io.distfs.shared.runtime.Futures;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -22,6 +24,12 @@ import org.slf4j.LoggerFactory;
  * kernel detaches it when both this object is closed and the filesystem is unmounted. See loop(4).
  */
 public final class LoopDevice implements AutoCloseable {
+  /** The type of a mount on such a device. */
+  public static final String TYPE = "fuseblk.distfs";
+
+  /** The source becomes the name of a symlink. */
+  public static final int SOURCE_BYTES_MAX = 255;
+
   private static final Logger LOG = LoggerFactory.getLogger(LoopDevice.class);
   private static final Path CONTROL = Path.of("/dev/loop-control");
 
@@ -47,11 +55,47 @@ public final class LoopDevice implements AutoCloseable {
   }
 
   /**
-   * Attaches a free device.
+   * Attaches a free device, on which this process may mount under that name.
    *
-   * @throws FsException ENXIO with cause and remedy
+   * @throws FsException with cause and remedy
    */
-  public static LoopDevice attach() {
+  public static LoopDevice attachFor(String source, Path point) {
+    LoopDevice device = attach();
+    try {
+      device.mountAs(source, () -> requirePermission(source, point));
+      return device;
+    } catch (FsException e) {
+      device.close();
+      throw e;
+    }
+  }
+
+  /**
+   * A user namespace or a security module may allow fuse and forbid fuseblk. The kernel checks all
+   * that before it rejects a mount without options.
+   */
+  private static void requirePermission(String source, Path point) {
+    Errno errno = LibC.errno(LibC.MOUNT.tryCall(source, point.toString(), TYPE, 0L, ""));
+    if (errno != Errno.EINVAL) {
+      throw new FsException(errno, "the kernel refuses type " + TYPE + ": " + errno.words());
+    }
+  }
+
+  /** Whether the mount {@code major:minor} is of type fuseblk. Type fuse has major number 0. */
+  public static boolean isBehind(String device) {
+    return !device.startsWith("0:");
+  }
+
+  /**
+   * Keeps this process's mount namespace until its descriptors are closed. An exiting process drops
+   * its namespace first. If it is the last there, the kernel unmounts, and waits for ever for a
+   * response to DESTROY from the process's own device; so does every sync(2) on the machine.
+   */
+  public static void holdMountNamespace() {
+    int _ = LibC.OPEN.call(ProcessFiles.own("ns/mnt"), OpenFlags.O_CLOEXEC);
+  }
+
+  private static LoopDevice attach() {
     for (int attempt = 1; ; attempt++) {
       try {
         return attach(freeDevice());
@@ -59,7 +103,7 @@ public final class LoopDevice implements AutoCloseable {
         if (e.errno() != Errno.EBUSY || attempt == ATTEMPTS_MAX) {
           throw new FsException(
               Errno.ENXIO,
-              "no loop device for -o blkdev (%s); it needs Linux 5.8 and access to %s and /dev/loopN"
+              "no loop device (%s); type fuseblk needs Linux 5.8 and access to %s and /dev/loopN"
                   .formatted(e.errno().words(), CONTROL),
               e);
         }
@@ -106,9 +150,11 @@ public final class LoopDevice implements AutoCloseable {
    * distfs status} rely on.
    */
   public void mountAs(String source, Runnable mount) {
-    if (source.contains("/")) {
+    if (source.contains("/") || LibC.bytes(source).length > SOURCE_BYTES_MAX) {
       throw new FsException(
-          Errno.EINVAL, "with -o blkdev, --source must not contain '/': " + source);
+          Errno.EINVAL,
+          "type fuseblk needs a source without '/', of at most %d bytes; have %s"
+              .formatted(SOURCE_BYTES_MAX, source));
     }
     try {
       Path directory = Files.createTempDirectory("distfs-blkdev-");
@@ -121,7 +167,7 @@ public final class LoopDevice implements AutoCloseable {
         remove(directory);
       }
     } catch (IOException e) {
-      throw new FsException(Errno.EIO, "-o blkdev cannot create its temporary symlink: " + e, e);
+      throw new FsException(Errno.EIO, "type fuseblk needs a temporary symlink: " + e, e);
     }
   }
 

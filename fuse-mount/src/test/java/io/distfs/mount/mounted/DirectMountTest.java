@@ -67,7 +67,7 @@ class DirectMountTest {
         .atMost(Duration.ofSeconds(30))
         .untilAsserted(
             () -> {
-              Shell.run("sync; echo 2 >/proc/sys/vm/drop_caches");
+              Shell.run("echo 2 >/proc/sys/vm/drop_caches");
               assertThat(lookupsHeld()).isZero();
             });
   }

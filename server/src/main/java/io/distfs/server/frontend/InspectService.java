@@ -21,6 +21,7 @@ import io.distfs.shared.id.SessionId;
 import io.distfs.shared.inspect.Holder;
 import io.distfs.shared.inspect.InspectCodec;
 import io.distfs.shared.inspect.InspectRequest;
+import io.distfs.shared.inspect.InspectRequest.Detail;
 import io.distfs.shared.inspect.MountReport;
 import io.distfs.shared.inspect.SessionInfo;
 import io.distfs.shared.inspect.Traffic;
@@ -114,7 +115,7 @@ public final class InspectService {
         long silentMillis = silentMillis(id, stale.get(id));
         boolean isLate = silentMillis >= unresponsiveMillis || late.containsKey(id);
         MountReports.Entry entry = reports.of(id);
-        ScopedKey scoped = request.withScopes() ? identity.scoped() : null;
+        ScopedKey scoped = request.detail() == Detail.BASIC ? null : identity.scoped();
         page.add(
             new SessionInfo(
                 new Holder(id, identity.client()),
@@ -126,7 +127,9 @@ public final class InspectService {
                 scoped == null ? null : PathReader.describe(snapshot, scoped.scope())));
       }
     }
-    return page;
+    return request.detail() == Detail.WRITE_MODES
+        ? page
+        : page.stream().map(session -> session.withMode(null)).toList();
   }
 
   /** A stale session may have fallen silent long before this server became the leader. */

@@ -20,7 +20,7 @@ class MountReportsTest {
     SessionId id = new SessionId(session);
     reports.put(
         new Holder(id, ByteString.of(name)),
-        new MountReport(id, "1", new Traffic(operations, 0, 0), 0, 0, 0),
+        new MountReport(id, "1", new Traffic(operations, 0, 0), 0, 0, 0, null),
         nanos);
   }
 

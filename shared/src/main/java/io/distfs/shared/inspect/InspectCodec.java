@@ -7,6 +7,7 @@ import static io.distfs.shared.wire.IdCodec.SESSION;
 
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.inspect.FileState.Layout;
+import io.distfs.shared.inspect.InspectRequest.Detail;
 import io.distfs.shared.inspect.InspectRequest.LockedFiles;
 import io.distfs.shared.inspect.InspectRequest.OneFile;
 import io.distfs.shared.inspect.InspectRequest.RecallDelegation;
@@ -19,16 +20,18 @@ import io.distfs.shared.wire.Union;
 import io.distfs.shared.wire.WireCodec;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** The messages of kinds INSPECT, MOUNT_REPORT, SERVER_LOAD and EVICT. Stateless. */
 public final class InspectCodec {
   private static final Union<InspectRequest> REQUESTS =
       Union.of("inspect request", InspectRequest.class)
-          .add(1, Sessions.class, listSessions(false))
+          .add(1, Sessions.class, listSessions(Detail.BASIC))
           .add(2, LockedFiles.class, io -> new LockedFiles(io.u63("after", LockedFiles::after)))
           .add(3, OneFile.class, InspectCodec::oneFile)
           .add(4, RecallDelegation.class, InspectCodec::recallDelegation)
-          .addIf(5, Sessions.class, Sessions::withScopes, listSessions(true))
+          .addIf(5, Sessions.class, asksFor(Detail.SCOPES), listSessions(Detail.SCOPES))
+          .addIf(6, Sessions.class, asksFor(Detail.WRITE_MODES), listSessions(Detail.WRITE_MODES))
           .build();
 
   public static final WireCodec<InspectRequest> REQUEST = WireCodec.of("inspect request", REQUESTS);
@@ -38,7 +41,8 @@ public final class InspectCodec {
       WireCodec.of("locks", Fields.list(InspectCodec::locks));
   public static final WireCodec<FileState> FILE = WireCodec.of("file state", InspectCodec::file);
   public static final WireCodec<MountReport> REPORT =
-      WireCodec.of("mount report", InspectCodec::report);
+      WireCodec.of("mount report", InspectCodec::reportWithMode);
+  public static final WireCodec<WriteMode> MODE = WireCodec.of("write mode", InspectCodec::mode);
   public static final WireCodec<SessionId> EVICTION = WireCodec.of("eviction", SESSION);
   public static final WireCodec<Traffic> LOAD = WireCodec.of("server load", Fields.TRAFFIC);
 
@@ -48,9 +52,12 @@ public final class InspectCodec {
 
   private InspectCodec() {}
 
-  private static Codec<Sessions> listSessions(boolean withScopes) {
-    return io ->
-        new Sessions(new SessionId(io.u63("after", page -> page.after().value())), withScopes);
+  private static Predicate<Sessions> asksFor(Detail detail) {
+    return page -> page.detail() == detail;
+  }
+
+  private static Codec<Sessions> listSessions(Detail detail) {
+    return io -> new Sessions(new SessionId(io.u63("after", page -> page.after().value())), detail);
   }
 
   private static OneFile oneFile(FieldIo<OneFile> io) {
@@ -61,11 +68,15 @@ public final class InspectCodec {
     return new RecallDelegation(io.field(INODE, RecallDelegation::inode));
   }
 
-  /** The scopes follow the list, and only if a session has one. */
+  /** The scopes and then the modes follow the list, as far as any session has them. */
   private static List<SessionInfo> sessions(FieldIo<List<SessionInfo>> io) {
     List<SessionInfo> page = io.include(Fields.list(InspectCodec::session));
-    return io.hasMore(all -> all.stream().anyMatch(session -> session.scope() != null))
-        ? io.extendEach(page, InspectCodec::withScope)
+    Predicate<SessionInfo> hasMode = session -> session.mode() != null;
+    if (io.hasMore(all -> all.stream().anyMatch(hasMode.or(session -> session.scope() != null)))) {
+      page = io.extendEach(page, InspectCodec::withScope);
+    }
+    return io.hasMore(all -> all.stream().anyMatch(hasMode))
+        ? io.extendEach(page, InspectCodec::withMode)
         : page;
   }
 
@@ -81,6 +92,15 @@ public final class InspectCodec {
 
   private static SessionInfo withScope(FieldIo<SessionInfo> io, SessionInfo session) {
     return session.with(io.optional("scope", ScopeCodec.INFO, SessionInfo::scope));
+  }
+
+  private static SessionInfo withMode(FieldIo<SessionInfo> io, SessionInfo session) {
+    return session.withMode(io.optional("mode", InspectCodec::mode, SessionInfo::mode));
+  }
+
+  private static WriteMode mode(FieldIo<WriteMode> io) {
+    return new WriteMode(
+        io.flag("writes behind", WriteMode::writesBehind), io.text("reason", WriteMode::reason));
   }
 
   private static FileLocks locks(FieldIo<FileLocks> io) {
@@ -114,7 +134,15 @@ public final class InspectCodec {
         io.field(Fields.TRAFFIC, MountReport::traffic),
         io.u63("open files", MountReport::openFiles),
         io.u63("dirty bytes", MountReport::dirtyBytes),
-        io.u63("lost changes", MountReport::lostChanges));
+        io.u63("lost changes", MountReport::lostChanges),
+        null);
+  }
+
+  private static MountReport reportWithMode(FieldIo<MountReport> io) {
+    MountReport report = io.include(InspectCodec::report);
+    return io.hasMore(sent -> sent.mode() != null)
+        ? report.with(io.optional("mode", InspectCodec::mode, MountReport::mode))
+        : report;
   }
 
   private static Optional<Holder> holder(FieldIo<Optional<Holder>> io) {

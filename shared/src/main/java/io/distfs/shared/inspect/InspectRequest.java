@@ -8,7 +8,14 @@ import java.util.List;
 /** A request of kind INSPECT. None recalls a lease, so none waits for a mount. Immutable. */
 public sealed interface InspectRequest {
   /** The next page of sessions by ID; an empty page ends the list. */
-  record Sessions(SessionId after, boolean withScopes) implements InspectRequest {}
+  record Sessions(SessionId after, Detail detail) implements InspectRequest {}
+
+  /** How much of a session the sender can decode. Each includes those before it. */
+  enum Detail {
+    BASIC,
+    SCOPES,
+    WRITE_MODES
+  }
 
   /** The next page of locked files by inode number; an empty page ends the list. */
   record LockedFiles(long after) implements InspectRequest {}

@@ -27,10 +27,26 @@ public final class Inspector {
 
   /** Every session, in order of ID. */
   public List<SessionInfo> mounts() {
+    return mounts(InspectRequest.Detail.SCOPES);
+  }
+
+  /** As {@link #mounts()}, with the write modes if the leader knows of such. */
+  public List<SessionInfo> mountsWithModes() {
+    try {
+      return mounts(InspectRequest.Detail.WRITE_MODES);
+    } catch (FsException e) {
+      if (e.errno() != Errno.EBADMSG) {
+        throw e;
+      }
+      return mounts(); // a leader of 0.4.0
+    }
+  }
+
+  private List<SessionInfo> mounts(InspectRequest.Detail detail) {
     List<SessionInfo> all = new ArrayList<>();
     SessionId after = SessionId.SYSTEM;
     while (all.addAll(
-        InspectCodec.SESSIONS.decode(ask(new InspectRequest.Sessions(after, true))))) {
+        InspectCodec.SESSIONS.decode(ask(new InspectRequest.Sessions(after, detail))))) {
       after = all.getLast().holder().session();
     }
     return all;

@@ -36,6 +36,17 @@ public record SessionInfo(
     return new SessionInfo(holder, state, lastSeenMillis, locks, report, perSecond, known);
   }
 
+  /** Null unless its report has one. */
+  public @Nullable WriteMode mode() {
+    return report == null ? null : report.mode();
+  }
+
+  /** The same with another mode in its report, if it has a report. */
+  public SessionInfo withMode(@Nullable WriteMode mode) {
+    MountReport changed = report == null ? null : report.with(mode);
+    return new SessionInfo(holder, state, lastSeenMillis, locks, changed, perSecond, scope);
+  }
+
   /** The names are on the wire. */
   public enum State {
     ACTIVE,
@@ -60,6 +71,9 @@ public record SessionInfo(
     json.put("locks", locks);
     json.put("dirtyBytes", report == null ? null : report.dirtyBytes());
     json.put("scope", ScopeText.json(scope));
+    WriteMode mode = mode();
+    json.put("writeBehind", mode == null ? null : mode.writesBehind());
+    json.put("writeBehindReason", mode == null ? null : Printable.of(mode.reason()));
     if (report != null) {
       perSecond.putRates(json);
     }

@@ -59,6 +59,12 @@ public final class BlockingFiles {
         .toList();
   }
 
+  /** Whether it sleeps in syncfs(2), which has another number on x86-64 than on arm64. */
+  public boolean isInSyncfs() throws IOException {
+    String number = System.getProperty("os.arch").equals("amd64") ? "306" : "267";
+    return process.text("syscall").startsWith(number + " ");
+  }
+
   /** Whether the number is a descriptor of an inode with this st_ino; see proc_pid_fdinfo(5). */
   public boolean hasOpen(long descriptor, long inodeNumber) throws IOException {
     String info = "fdinfo/" + descriptor;

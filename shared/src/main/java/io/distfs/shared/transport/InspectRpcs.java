@@ -8,6 +8,7 @@ import io.distfs.shared.inspect.LoadSample;
 import io.distfs.shared.inspect.MountCalls;
 import io.distfs.shared.inspect.MountReport;
 import io.distfs.shared.inspect.Traffic;
+import io.distfs.shared.inspect.WriteMode;
 import io.distfs.shared.wire.Empty;
 import io.distfs.shared.wire.WireCodec;
 import java.nio.ByteBuffer;
@@ -35,6 +36,9 @@ public final class InspectRpcs {
 
   public static final Rpc<Duration, LoadSample> MOUNT_LOAD =
       new Rpc<>(MessageKind.MOUNT_LOAD, ControlCodec.INTERVAL, ControlCodec.SAMPLE);
+
+  public static final Rpc<Empty, WriteMode> MOUNT_MODE =
+      new Rpc<>(MessageKind.MOUNT_MODE, WireCodec.EMPTY, InspectCodec.MODE);
 
   public static final Rpc<Empty, String> METRICS =
       new Rpc<>(MessageKind.METRICS, WireCodec.EMPTY, ControlCodec.TEXT);

@@ -100,6 +100,8 @@ public enum MessageKind {
   METRICS(86, Senders.LOCAL, ReadOnly.DENY, Scoped.NEVER, Throttle.NONE, Route.UNIX_SOCKET),
   /** On a process's Unix socket: a thread dump. */
   THREADS(87, Senders.LOCAL, ReadOnly.DENY, Scoped.NEVER, Throttle.NONE, Route.UNIX_SOCKET),
+  /** On a mount's control socket: whether it writes behind. */
+  MOUNT_MODE(88, Senders.LOCAL, ReadOnly.DENY, Scoped.NEVER, Throttle.NONE, Route.UNIX_SOCKET),
   /** Starts or polls a maintenance job: on the admin socket, and from there to the leader. */
   MAINTAIN(50, Senders.SERVERS, ReadOnly.DENY, Scoped.NEVER, Throttle.NONE, Route.ADMIN_TO_LEADER),
   /** Asks the leader what background work is under way. */

@@ -33,7 +33,7 @@ class InspectCodecTest {
 
   @Test
   void sessionsKeepTheirFormat() {
-    MountReport report = new MountReport(SESSION, "1", TRAFFIC, 4, 5, 6);
+    MountReport report = new MountReport(SESSION, "1", TRAFFIC, 4, 5, 6, null);
     var page = List.of(new SessionInfo(HOLDER, SessionInfo.State.STALE, 8, 9, report, TRAFFIC));
     check(
         page,
@@ -42,6 +42,27 @@ class InspectCodecTest {
             + "00010700000000000000010031010000000000000002000000000000000300000000000000040000"
             + "00000000000500000000000000060000000000000001000000000000000200000000000000030000"
             + "0000000000");
+  }
+
+  @Test
+  void writeModesFollowWhatOlderProgramsKnow() {
+    MountReport report = new MountReport(SESSION, "1", TRAFFIC, 4, 5, 6, new WriteMode(true, "r"));
+    String older =
+        "0700000000000000010031010000000000000002000000000000000300000000000000"
+            + "040000000000000005000000000000000600000000000000";
+    check(report.with(null), InspectCodec.REPORT, older);
+    checkFormat(report, InspectCodec.REPORT, older + "0101010072");
+    check(
+        new InspectRequest.Sessions(SESSION, InspectRequest.Detail.WRITE_MODES),
+        InspectCodec.REQUEST,
+        "060700000000000000");
+    checkFormat(
+        List.of(new SessionInfo(HOLDER, SessionInfo.State.STALE, 8, 9, report, TRAFFIC)),
+        InspectCodec.SESSIONS,
+        "0100070000000000000004000000683a2f6d05005354414c450800000000000000090000000000000001"
+            + older
+            + "010000000000000002000000000000000300000000000000"
+            + "000101010072");
   }
 
   @Test
@@ -82,11 +103,16 @@ class InspectCodecTest {
             + "000000000000000000");
   }
 
-  /** Also checks that every truncation is refused. */
-  private static <T> void check(T value, WireCodec<T> codec, String hex) {
+  private static <T> byte[] checkFormat(T value, WireCodec<T> codec, String hex) {
     byte[] bytes = ByteString.copyOf(codec.encode(value)).toByteArray();
     assertThat(HexFormat.of().formatHex(bytes)).isEqualTo(hex);
     assertThat(codec.decode(ByteBuffer.wrap(bytes))).isEqualTo(value);
+    return bytes;
+  }
+
+  /** Also checks that every truncation is refused. */
+  private static <T> void check(T value, WireCodec<T> codec, String hex) {
+    byte[] bytes = checkFormat(value, codec, hex);
     for (int length = 0; length < bytes.length; length++) {
       ByteBuffer cut = ByteBuffer.wrap(bytes, 0, length);
       assertThatThrownBy(() -> codec.decode(cut)).isInstanceOf(FsException.class);

@@ -77,7 +77,7 @@ final class ForceCountIT {
 
   private long forces() throws IOException {
     // strace writes a line when the call returns; all of ours have, their acknowledgement came.
-    Shell.ok(List.of("sync"));
+    Shell.ok(List.of("sync", "-f", folder.toString()));
     long count = 0;
     try (Stream<Path> files = Files.list(folder)) {
       for (Path file : files.filter(path -> path.toString().contains("/trace.")).toList()) {

@@ -55,7 +55,7 @@ public final class TestMount implements AutoCloseable {
         List.of("--servers", cluster.addresses()));
   }
 
-  /** As {@link #of}, with a keeper and further options for the JVM. */
+  /** As {@link #of}, with a keeper and further options for the JVM. It writes behind. */
   public static TestMount kept(
       TestCluster cluster, Path folder, String javaOptions, String... more) {
     cluster.awaitLeader();
@@ -63,7 +63,10 @@ public final class TestMount implements AutoCloseable {
         withJavaOptions(javaOptions),
         Checkout.bin("distfs-mount"),
         folder,
-        Stream.concat(Stream.of("--servers", cluster.addresses()), Stream.of(more)).toList());
+        Stream.concat(
+                Stream.of("--servers", cluster.addresses(), "-o", "write-behind=true"),
+                Stream.of(more))
+            .toList());
   }
 
   /** As {@link #of}, reading everything over the network, as from another machine. */
@@ -129,12 +132,14 @@ public final class TestMount implements AutoCloseable {
   }
 
   private static TestMount mount(List<String> prefix, Path folder, List<String> arguments) {
-    // A kill stands for a crash of the machine, unless the test asks for a keeper.
+    // A kill stands for a crash of the machine, unless the test asks for a keeper. The tests are
+    // about write-behind, on any kernel, unless they turn it off.
     return mount(
         prefix,
         Checkout.bin("distfs-mount"),
         folder,
-        Stream.concat(Stream.of("-o", "keeper=off"), arguments.stream()).toList());
+        Stream.concat(Stream.of("-o", "keeper=off,write-behind=true"), arguments.stream())
+            .toList());
   }
 
   private static TestMount mount(

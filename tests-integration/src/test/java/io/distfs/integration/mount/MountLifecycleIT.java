@@ -19,7 +19,7 @@ final class MountLifecycleIT {
   private static final String FUNCTIONS =
       """
       start() {
-        "$BIN/mount.fuse.distfs" "$SERVERS" "$PWD/mnt" -o "log-file=$PWD/log,rescue-directory=$PWD/rescue,${1-}"
+        "$BIN/mount.fuse.distfs" "$SERVERS" "$PWD/mnt" -o "log-file=$PWD/log,rescue-directory=$PWD/rescue,write-behind=true,${1-}"
         pid=$(pgrep -nf "^distfs-mount .* $PWD/mnt ")
       }
       is_running() { grep -qs '^Threads:.*[0-9][0-9]' "/proc/$pid/status"; }
@@ -75,7 +75,7 @@ final class MountLifecycleIT {
   void helperFlushesAndWaitsForTheProcessAtTheLastUnmount() {
     run(
         """
-        start
+        start no_blkdev
         write_unsent
         # In a namespace where the mounts of other tests are not visible.
         waits_for_server unshare --mount bash -euc '
@@ -116,6 +116,9 @@ final class MountLifecycleIT {
         """
         start
         LIBMOUNT_DEBUG=cxt umount "$PWD/mnt" 2>said
+        grep -F /sbin/umount.fuseblk.distfs said
+        start no_blkdev
+        LIBMOUNT_DEBUG=cxt umount "$PWD/mnt" 2>said
         grep -F /sbin/umount.fuse.distfs said
         """);
   }
@@ -143,14 +146,14 @@ final class MountLifecycleIT {
   }
 
   @Test
-  void blkdevMakesSyncfsAndBareUmountWaitAndFreesItsLoopDevice() {
+  void syncfsAndBareUmountWaitAndTheLoopDeviceIsFreed() {
     run(
         """
-        start blkdev
+        start
         test "$(findmnt -rno FSTYPE,SOURCE mnt)" = "fuseblk.distfs $SERVERS"
         backing=/sys/dev/block/$(findmnt -rno MAJ:MIN mnt)/loop/backing_file
         grep memfd:distfs "$backing"
-        echo "$SERVERS $PWD/mnt fuse.distfs blkdev 0 0" >fstab
+        echo "$SERVERS $PWD/mnt fuse.distfs defaults 0 0" >fstab
         mount -a --fstab fstab
 
         write_unsent
@@ -159,17 +162,6 @@ final class MountLifecycleIT {
         waits_for_server umount -ci "$PWD/mnt"
         is_saved
         while grep -qs memfd:distfs "$backing"; do sleep 0.1; done
-        """);
-  }
-
-  @Test
-  void blkdevWarnsOnTheTerminalAndInTheLogOfAnOlderKernel() {
-    run(
-        """
-        DISTFS_JAVA_OPTS="${DISTFS_JAVA_OPTS-} -Dos.version=6.17.0" start blkdev 2>said
-        umount -ci "$PWD/mnt"
-        grep '^distfs-mount: warning: .* only from Linux 6.18, and this is 6.17.0' said
-        grep 'WARN .* only from Linux 6.18' log
         """);
   }
 
@@ -184,7 +176,7 @@ final class MountLifecycleIT {
         start
         echo "$SERVERS $PWD/mnt fuse.distfs defaults 0 0" >fstab
         mount -a --fstab fstab
-        test "$(findmnt -rn -t fuse.distfs -M "$PWD/mnt" | wc -l)" = 1
+        test "$(findmnt -rn -t fuse.distfs,fuseblk.distfs -M "$PWD/mnt" | wc -l)" = 1
         echo first second >"host/$NAME"
         is_saved
 

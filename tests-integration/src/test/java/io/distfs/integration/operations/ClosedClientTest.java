@@ -8,6 +8,7 @@ import io.distfs.integration.harness.Ports;
 import io.distfs.server.EmbeddedServer;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.inspect.Traffic;
+import io.distfs.shared.inspect.WriteMode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -31,7 +32,8 @@ final class ClosedClientTest {
 
       client.vfs().close();
 
-      assertThat(client.probe().report(Traffic.NONE).join()).isEmpty();
+      assertThat(client.probe().report(Traffic.NONE, new WriteMode(false, "test")).join())
+          .isEmpty();
       assertThat(client.probe().hasSession()).isFalse();
     }
   }

@@ -100,6 +100,7 @@ class PackageIT {
             "distfs-mount",
             "distfs-server",
             "mount.fuse.distfs",
+            "mount.fuseblk.distfs",
             "umount.fuse.distfs",
             "umount.fuseblk.distfs")
         .allSatisfy(name -> assertThat(manPage(name)).contains(".SH NAME", name));
