@@ -273,6 +273,10 @@ public final class MetadataServices {
     routes.handle(MetadataRpcs.WITHDRAW_LOCK, locks::withdraw);
   }
 
+  public InspectService inspect() {
+    return inspect;
+  }
+
   LocalClients localClients() {
     return localClients;
   }

@@ -1,6 +1,7 @@
 package io.distfs.server.metadata;
 
 import io.distfs.rules.apply.Clusters;
+import io.distfs.rules.query.AccessReader;
 import io.distfs.rules.query.StateFacts;
 import io.distfs.rules.row.Level;
 import io.distfs.server.assembly.MetadataServices;
@@ -14,15 +15,20 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.id.SessionId;
 import io.distfs.shared.key.KeyHolder;
 import io.distfs.shared.key.KeyId;
+import io.distfs.shared.key.Scope;
 import io.distfs.shared.key.Token;
 import io.distfs.shared.message.AccessChange;
+import io.distfs.shared.message.KnownKey;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Result;
 import io.distfs.shared.message.ServerReport;
+import io.distfs.shared.route.Call;
 import io.distfs.shared.route.Routes;
+import io.distfs.shared.transport.AdminRpcs;
 import io.distfs.shared.transport.MessageKind;
 import io.distfs.shared.transport.Payload;
 import io.distfs.shared.transport.Request;
@@ -92,6 +98,31 @@ public final class SimulatedLeader implements AutoCloseable {
     int number = (int) ((Result.Granted) token.result()).first();
     Outcome _ = change(new AccessChange.Enroll(number, SECRET, key, "machine"));
     return new Sender(key, new KeyHolder.Mount(role == Token.Role.READ_ONLY_MOUNT));
+  }
+
+  /** A key that is confined to a tree. */
+  public Sender enrol(Scope scope) {
+    var _ = metadata.commands().propose(new Mutation.IndexLinks());
+    KeyId key = new KeyId(Token.sha256(ByteString.of("key " + keys++)));
+    var make = new AccessChange.MakeToken(SECRET, Token.Role.MOUNT, 60, 1);
+    Outcome token = change(new AccessChange.MakeScopedToken(make, scope, SECRET));
+    int number = (int) ((Result.Granted) token.result()).first();
+    Outcome _ = change(new AccessChange.Enroll(number, SECRET, key, "machine"));
+    KnownKey known = Objects.requireNonNull(new AccessReader(store).key(key));
+    return new Sender(key, Objects.requireNonNull(known.holder()));
+  }
+
+  /** One request of {@code distfs mounts evict}; true once nothing is left of the session. */
+  public boolean evict(SessionId session) {
+    CompletableFuture<ByteBuffer> response = new CompletableFuture<>();
+    var request =
+        new Request(
+            MessageKind.EVICT, AdminRpcs.EVICT.encodeRequest(session), Payload.empty(), null, null);
+    metadata
+        .inspect()
+        .evict(session, new Call<>(AdminRpcs.EVICT, request, new FutureResponder(response)));
+    commit();
+    return AdminRpcs.EVICT.decodeResponse(response.resultNow()).isEmpty();
   }
 
   private Outcome change(AccessChange change) {

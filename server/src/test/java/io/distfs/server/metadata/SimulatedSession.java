@@ -6,6 +6,8 @@ import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
+import io.distfs.shared.key.Scope;
+import io.distfs.shared.key.ScopedKey;
 import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Generation;
 import io.distfs.shared.message.KeepAlive;
@@ -20,6 +22,7 @@ import io.distfs.shared.wire.OutcomeCodec;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /** An open session of a {@link SimulatedLeader}. */
 public final class SimulatedSession {
@@ -31,13 +34,20 @@ public final class SimulatedSession {
   public SimulatedSession(SimulatedLeader leader, Sender sender) {
     this.leader = leader;
     this.sender = sender;
-    Outcome opened = OutcomeCodec.decode(leader.call(sender, MessageKind.MUTATE, opening()));
+    Outcome opened =
+        OutcomeCodec.decode(
+            leader.call(sender, MessageKind.MUTATE, opening(sender.holder().scoped())));
     this.id = ((Result.SessionOpened) opened.result()).session();
   }
 
   public static ByteBuffer opening() {
+    return opening(null);
+  }
+
+  private static ByteBuffer opening(@Nullable ScopedKey key) {
+    Scope scope = key == null ? null : key.scope();
     return CommandCodec.encode(
-        Command.system(new Mutation.OpenSession(UUID.randomUUID(), ByteString.EMPTY)));
+        Command.system(new Mutation.OpenSession(UUID.randomUUID(), ByteString.EMPTY, scope)));
   }
 
   public ByteBuffer call(MessageKind kind, ByteBuffer header) {
