@@ -7,10 +7,8 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Footprint;
 import io.distfs.shared.runtime.Scheduler;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -123,18 +121,6 @@ public final class NameCache {
       lock.unlock();
     }
     return names;
-  }
-
-  /** The printable path of an inode from the root, as far as these entries lead. */
-  public static String path(Map<InodeId, Footprint.Entry> names, InodeId inode) {
-    StringBuilder path = new StringBuilder();
-    Set<InodeId> seen = new HashSet<>(); // old names may go round in a circle
-    InodeId at = inode;
-    for (Footprint.Entry key = names.get(at); key != null && seen.add(at); key = names.get(at)) {
-      path.insert(0, "/" + key.name());
-      at = key.directory();
-    }
-    return (at.equals(InodeId.ROOT) ? "." : "(inode " + at + ")") + path;
   }
 
   /** Grows with every own change in the directory; to be read before asking. */

@@ -101,7 +101,8 @@ final class FileRescue {
             places,
             batch.payload(0, batch.bytes()),
             sessionEnded && outlastsOutages,
-            mayRetry ? new SavedContent.Base(batch.session(), version) : null),
+            mayRetry ? new SavedContent.Base(batch.session(), version) : null,
+            known == null ? null : known.attributes().uid()),
         mark);
   }
 

@@ -9,7 +9,9 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.error.Reasons;
 import io.distfs.shared.fs.ByteRange;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Footprint;
+import io.distfs.shared.message.Query;
 import io.distfs.shared.transport.Payload;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
@@ -22,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,6 +45,7 @@ public final class Rescue {
   private final String mount;
   private final Executor background;
   private final LossLedger ledger;
+  private final LossLookup lookup;
   private final RetainedBlocks blocks = new RetainedBlocks();
   private final Queue<Unsent> unsent = new ConcurrentLinkedQueue<>();
   private volatile CompletableFuture<Void> saved = CompletableFuture.completedFuture(null);
@@ -52,6 +56,7 @@ public final class Rescue {
    * @param size of the file as its writer saw it
    * @param fences false if the next change fails already, with a more precise error
    * @param base null unless it may be delivered later
+   * @param owner of the file; if null, the servers are asked
    */
   public record Unsent(
       InodeId inode,
@@ -59,15 +64,34 @@ public final class Rescue {
       List<ByteRange> places,
       Payload data,
       boolean fences,
-      SavedContent.@Nullable Base base) {}
+      SavedContent.@Nullable Base base,
+      @Nullable Integer owner) {
+    /** Of an unknown owner. */
+    public Unsent(
+        InodeId inode,
+        long size,
+        List<ByteRange> places,
+        Payload data,
+        boolean fences,
+        SavedContent.@Nullable Base base) {
+      this(inode, size, places, data, fences, base, null);
+    }
+  }
 
   /**
    * Nothing is written before the first loss.
    *
    * @param directories tried in order; with none, losses are only reported
    * @param mount host and mount point, for the manifest
+   * @param servers asked in the background for unknown paths and owners
    */
-  public Rescue(List<Path> directories, String mount, Executor background, LossLedger ledger) {
+  public Rescue(
+      List<Path> directories,
+      String mount,
+      Executor background,
+      LossLedger ledger,
+      Function<Query, Answer> servers) {
+    this.lookup = new LossLookup(servers, background);
     this.ledger = ledger;
     this.directories = List.copyOf(directories);
     this.mount = mount;
@@ -102,7 +126,7 @@ public final class Rescue {
    * Fences and lists a loss, and starts to save it. One caller at a time.
    *
    * @param changes of the write-behind queue, in order; they precede all {@link Unsent} content
-   * @param names the last known directory entry of each inode
+   * @param names the last known directory entry of each inode; ancestors may be missing
    */
   public void report(List<Foreseen> changes, Map<InodeId, Footprint.Entry> names) {
     List<InodeId> marked = new ArrayList<>();
@@ -112,6 +136,9 @@ public final class Rescue {
       loss.content(next.inode).add(next.places, next.data);
       loss.content(next.inode).extendTo(next.size);
       loss.content(next.inode).basedOn(next.base);
+      if (next.owner != null) {
+        loss.ownedBy(next.inode, next.owner);
+      }
       marked.add(next.inode);
       if (next.fences) {
         loss.touch(next.inode);
@@ -150,6 +177,9 @@ public final class Rescue {
 
   private void save(Loss loss) {
     try (loss) {
+      if (canSave()) {
+        lookup.complete(loss);
+      }
       for (Path directory : directories) {
         if (RescueDirectory.save(directory, mount, loss, deliverable::offer)) {
           return;

@@ -1,25 +1,19 @@
 package io.distfs.client.rescue;
 
 import io.distfs.shared.error.Reasons;
-import io.distfs.shared.file.DurableFile;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.json.JsonText;
 import io.distfs.shared.libc.Accounts;
 import io.distfs.shared.runtime.Scheduler;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,17 +23,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes a {@link Loss} to a new directory of mode 0700: one sparse file per inode, and a manifest.
- * The tree is not mirrored, because copying it back would overwrite files with partial ones.
- * Stateless.
+ * Saves a {@link Loss} in new directories of mode 0700, one for each owner. Stateless.
+ *
+ * <pre>
+ *   distfs-rescue-TIME-uid1000-N/   a {@link RescueTree} and its manifest, owned by that user
+ *   distfs-rescue-TIME-pending-N/   hard links to the files that wait for delivery, and their records
+ * </pre>
+ *
+ * <p>The daemon never opens a path in a directory that it has handed over, since the owner could
+ * have put a symlink there. That is why delivery reads from links of its own.
  */
 final class RescueDirectory {
-  static final String MANIFEST = "manifest.json";
+  static final String PREFIX = "distfs-rescue-";
 
   private static final Logger LOG = LoggerFactory.getLogger(RescueDirectory.class);
-  private static final int MANIFEST_VERSION = 1;
-  private static final String PREFIX = "distfs-rescue-";
-  private static final int NAME_CHARS_MAX = 200;
+  private static final String MANIFEST = "manifest.json";
+  private static final int MANIFEST_VERSION = 2;
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
 
@@ -52,36 +51,31 @@ final class RescueDirectory {
    */
   static boolean save(Path parent, String mount, Loss loss, Consumer<SavedContent> onDeliverable) {
     try {
-      Path directory = create(parent);
-      Map<InodeId, String> saved = saveFiles(directory, loss);
-      DurableFile.replace(
-          directory.resolve(MANIFEST),
-          (JsonText.of(manifest(mount, loss, saved)) + "\n").getBytes(StandardCharsets.UTF_8));
-      DurableFile.forceName(directory);
-      LOG.error(
-          "rescued the unsent content of {} of {} files to {}; see {} there, and docs/operations/recovery.md",
-          saved.size(),
-          loss.files().size(),
-          directory,
-          MANIFEST);
-      if (saved.size() < loss.files().size()) {
-        return false;
+      RescueParent prepared = RescueParent.prepare(parent);
+      List<SavedContent> deliverable = new ArrayList<>();
+      boolean isWhole = true;
+      for (Loss.Share share : loss.shares(prepared.servesOwners())) {
+        RescueTree tree =
+            new RescueTree(
+                create(prepared.path(), "uid" + Integer.toUnsignedString(share.owner())),
+                prepared.isSafe());
+        Map<InodeId, RescueTree.Saved> saved = tree.save(loss, share.files());
+        tree.write(MANIFEST, JsonText.of(manifest(mount, loss, share, saved)) + "\n");
+        deliverable.addAll(linkDeliverable(prepared.path(), loss, saved));
+        tree.handOver(share.owner());
+        LOG.error(
+            "rescued the unsent content of {} of {} files to {}; see {} there, and docs/operations/recovery.md",
+            saved.size(),
+            share.files().size(),
+            tree.root(),
+            MANIFEST);
+        isWhole &= saved.size() == share.files().size();
       }
-      for (InodeId inode : loss.files()) {
-        UnsentContent content = loss.content(inode);
-        SavedContent.Base base = content.base();
-        if (base != null) {
-          onDeliverable.accept(
-              new SavedContent(
-                  inode,
-                  loss.path(inode),
-                  base,
-                  directory.resolve(saved.get(inode)),
-                  content.ranges()));
-        }
+      if (isWhole) {
+        deliverable.forEach(onDeliverable);
       }
-      return true;
-    } catch (IOException e) {
+      return isWhole;
+    } catch (IOException | DirectoryIteratorException e) {
       LOG.error(
           "cannot rescue unsent content to {}: {}; check rescue-directory", parent, Reasons.of(e));
       return false;
@@ -107,59 +101,57 @@ final class RescueDirectory {
     return own;
   }
 
-  private static Path create(Path parent) throws IOException {
-    var ownerOnly =
-        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
-    Files.createDirectories(parent, ownerOnly);
-    return Files.createTempDirectory(
-        parent, PREFIX + TIME.format(Scheduler.current().now()) + "-", ownerOnly);
+  private static Path create(Path parent, String label) throws IOException {
+    String prefix = PREFIX + TIME.format(Scheduler.current().now()) + "-" + label + "-";
+    return Files.createTempDirectory(parent, prefix, RescueTree.PRIVATE_DIRECTORY);
   }
 
-  private static Map<InodeId, String> saveFiles(Path directory, Loss loss) throws IOException {
-    Map<InodeId, String> saved = new HashMap<>();
-    for (InodeId inode : loss.files()) {
-      String name = inode.value() + "-" + portableName(loss.path(inode));
-      try (FileChannel file =
-          FileChannel.open(
-              directory.resolve(name), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-        loss.content(inode).writeTo(file);
-        saved.put(inode, name);
+  private static List<SavedContent> linkDeliverable(
+      Path parent, Loss loss, Map<InodeId, RescueTree.Saved> saved) {
+    List<SavedContent> deliverable = new ArrayList<>();
+    Path pending = null;
+    for (var file : saved.entrySet()) {
+      InodeId inode = file.getKey();
+      UnsentContent content = loss.content(inode);
+      SavedContent.Base base = content.base();
+      if (base == null) {
+        continue;
+      }
+      try {
+        pending = pending == null ? create(parent, "pending") : pending;
+        Path copy =
+            Files.createLink(
+                pending.resolve(RescueTree.flatName(loss, inode)), file.getValue().file());
+        deliverable.add(new SavedContent(inode, loss.path(inode), base, copy, content.ranges()));
       } catch (IOException e) {
-        LOG.error("cannot rescue {} to {}: {}", loss.path(inode), directory, Reasons.of(e));
-        Files.deleteIfExists(directory.resolve(name)); // smaller files may still fit
+        LOG.error(
+            "cannot complete {}: {}; restore it from {}", loss.path(inode), Reasons.of(e), parent);
       }
     }
-    for (String name : saved.values()) { // afterwards, so that they share journal commits
-      DurableFile.force(directory.resolve(name));
-    }
-    return saved;
+    return deliverable;
   }
 
-  /** The end of the file's name, in characters that every locale can encode. */
-  private static String portableName(String path) {
-    int from = Math.max(path.lastIndexOf('/') + 1, path.length() - NAME_CHARS_MAX);
-    return path.substring(from).replaceAll("[^A-Za-z0-9._-]", "_");
-  }
-
-  private static Map<String, Object> manifest(String mount, Loss loss, Map<InodeId, String> saved) {
+  private static Map<String, Object> manifest(
+      String mount, Loss loss, Loss.Share share, Map<InodeId, RescueTree.Saved> saved) {
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("version", MANIFEST_VERSION);
     json.put("mount", mount);
     json.put(
-        "files", loss.files().stream().map(inode -> entry(loss, inode, saved.get(inode))).toList());
-    json.put("changes", loss.changes());
+        "files",
+        share.files().stream().map(inode -> entry(loss, inode, saved.get(inode))).toList());
+    json.put("changes", share.changes());
     return json;
   }
 
   private static Map<String, @Nullable Object> entry(
-      Loss loss, InodeId inode, @Nullable String savedAs) {
+      Loss loss, InodeId inode, RescueTree.@Nullable Saved saved) {
     UnsentContent content = loss.content(inode);
     Map<String, @Nullable Object> json = new LinkedHashMap<>();
     json.put("path", loss.path(inode));
-    json.put("savedAs", savedAs);
+    json.put("savedAs", saved == null ? null : saved.printable());
     json.put("size", content.size());
     json.put("unsentBytes", content.bytes());
-    json.put("complete", content.bytes() == content.size());
+    json.put("complete", content.isComplete());
     json.put(
         "ranges",
         content.ranges().stream().map(range -> List.of(range.from(), range.bytes())).toList());

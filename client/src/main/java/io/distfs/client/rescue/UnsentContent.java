@@ -76,6 +76,11 @@ final class UnsentContent implements AutoCloseable {
     return ranges().stream().mapToLong(Ranges.Range::bytes).sum();
   }
 
+  /** Whether these bytes are the whole file. */
+  boolean isComplete() {
+    return bytes() == size;
+  }
+
   /** Writes each byte at its offset in the file. */
   void writeTo(FileChannel target) throws IOException {
     for (Write write : writes) {

@@ -132,7 +132,12 @@ final class ClientAssembly {
                     InlineSegment.BYTES_MAX,
                     settings.writebackAge(),
                     deadline)),
-            new Rescue(settings.rescueDirectories(), settings.name(), background, behind.ledger()),
+            new Rescue(
+                settings.rescueDirectories(),
+                settings.name(),
+                background,
+                behind.ledger(),
+                metadata::query),
             prefetcher);
     prefetcher.skip(files.io()::isMapped);
     AccessTimes access =

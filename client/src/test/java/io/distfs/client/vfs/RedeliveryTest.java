@@ -19,6 +19,9 @@ import io.distfs.shared.message.Query;
 import io.distfs.shared.transport.Identity;
 import io.distfs.shared.transport.NettyRpcClient;
 import io.distfs.shared.transport.ServerTrust;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -112,6 +115,14 @@ class RedeliveryTest {
     TestClient.assertReadElsewhere(cluster, name, BYTES);
   }
 
+  private List<Path> rescued(String suffix) {
+    try (Stream<Path> all = Files.walk(rescue)) {
+      return all.filter(path -> path.toString().endsWith(suffix)).toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   private void removeJunk() {
     client.vfs.unlink(InodeId.ROOT, FileName.of("junk"), Credentials.ROOT);
   }
@@ -146,6 +157,26 @@ class RedeliveryTest {
 
     TestClient.assertErrno(Errno.ENOSPC, this::removeJunk);
     freeSpaceAndAwait("final");
+  }
+
+  @Test
+  void aSymlinkThatTheOwnerPutsInPlaceOfTheRescuedFileIsNotFollowed() throws IOException {
+    closeAndFill(1, "f");
+    List<Path> copies =
+        await()
+            .atMost(LONG)
+            .ignoreException(UncheckedIOException.class) // a draft was renamed during the walk
+            .until(
+                () -> rescued("/f"),
+                found -> !found.isEmpty() && rescued("+pending").size() == found.size());
+    Path secret = Files.write(rescue.resolve("secret"), new byte[BYTES.length]);
+
+    for (Path copy : copies) {
+      Files.delete(copy);
+      Files.createSymbolicLink(copy, secret);
+    }
+
+    freeSpaceAndAwait("f");
   }
 
   @Test

@@ -23,7 +23,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -90,14 +89,15 @@ class RescueTest {
   }
 
   private Optional<Path> find(String suffix) {
-    return list(rescue)
-        .flatMap(RescueTest::list)
-        .filter(path -> path.toString().endsWith(suffix))
-        .findAny();
+    return below(rescue).filter(path -> path.endsWith(suffix)).findAny();
   }
 
-  private static Stream<Path> list(Path directory) {
-    return Stream.of(Objects.requireNonNull(directory.toFile().list())).map(directory::resolve);
+  /** Unlike {@link Files#walk}, it tolerates a file that is renamed meanwhile. */
+  private static Stream<Path> below(Path path) {
+    String[] names = path.toFile().list();
+    return names == null
+        ? Stream.of(path)
+        : Stream.of(names).map(path::resolve).flatMap(RescueTest::below);
   }
 
   private Path saved(String suffix) {
@@ -113,11 +113,11 @@ class RescueTest {
     drop(Command.class, BlockPiece.class);
     put("in flight", LARGE);
     endSession();
-    assertThat(saved("-inline")).hasBinaryContent(SMALL);
-    for (String name : List.of("-uploaded", "-buffered", "-in_flight")) {
-      assertThat(saved(name)).hasBinaryContent(LARGE);
+    assertThat(saved("complete/out/inline")).hasBinaryContent(SMALL);
+    for (String name : List.of("uploaded", "buffered", "in flight")) {
+      assertThat(saved("complete/out/" + name)).hasBinaryContent(LARGE);
     }
-    assertThat(Files.getPosixFilePermissions(saved("-inline").getParent()))
+    assertThat(Files.getPosixFilePermissions(saved("manifest.json").getParent()))
         .isEqualTo(PosixFilePermissions.fromString("rwx------"));
     Awaitility.await()
         .untilAsserted(
@@ -139,7 +139,7 @@ class RescueTest {
         .atMost(Duration.ofMinutes(1))
         .until(() -> find("manifest.json").isPresent() && !vfs.unsavedFiles().isEmpty());
 
-    assertThat(saved("-copy")).hasBinaryContent(LARGE);
+    assertThat(saved("complete/out/copy")).hasBinaryContent(LARGE);
     assertThat(vfs.unsavedFiles()).contains("./out/copy: 200000 bytes not saved");
   }
 
@@ -170,11 +170,7 @@ class RescueTest {
 
     // The two batches may be reported separately; each file has holes for the other's bytes.
     BitSet found = new BitSet();
-    for (Path part :
-        list(rescue)
-            .flatMap(RescueTest::list)
-            .filter(path -> path.toString().endsWith("-late"))
-            .toList()) {
+    for (Path part : below(rescue).filter(path -> path.endsWith("late")).toList()) {
       found.or(BitSet.valueOf(Files.readAllBytes(part)));
     }
     found.xor(BitSet.valueOf(bytes));
@@ -191,18 +187,31 @@ class RescueTest {
     vfs.rename(out, FileName.of("temporary"), out, FileName.of("final"), 0, WHO);
     client.write(file, 2, new byte[] {7, 8});
     endSession();
-    assertThat(saved("-final")).hasBinaryContent(new byte[] {SMALL[0], SMALL[1], 7, 8});
+    assertThat(saved("complete/out/final")).hasBinaryContent(new byte[] {SMALL[0], SMALL[1], 7, 8});
     assertThat(saved("manifest.json"))
         .content()
         .isEqualToIgnoringWhitespace(
             """
-        {"version": 1, "mount": "test",
-         "files": [{"path": "./out/final", "savedAs": "%d-final", "size": 4, "unsentBytes": 4,
+        {"version": 2, "mount": "test",
+         "files": [{"path": "./out/final", "savedAs": "complete/out/final", "size": 4, "unsentBytes": 4,
                     "complete": true, "ranges": [[0, 4]]}],
          "changes": ["creation of ./out/temporary", "attributes of ./out/final",
                      "renaming of ./out/temporary to ./out/final"]}
-        """
-                .formatted(file.inode().value()));
+        """);
+  }
+
+  @Test
+  void aReplacedFileDoesNotTakeThePathOfItsSuccessor() {
+    drop(Command.class);
+    put("name", new byte[] {1});
+    put("next", new byte[] {2});
+    InodeId replaced = vfs.lookup(out, FileName.of("name")).inode();
+    vfs.rename(out, FileName.of("next"), out, FileName.of("name"), 0, WHO);
+    endSession();
+
+    assertThat(saved("complete/out/name")).hasBinaryContent(new byte[] {2});
+    assertThat(below(rescue))
+        .anyMatch(path -> path.toString().contains("/unplaced/complete/" + replaced.value() + "-"));
   }
 
   @Test
@@ -216,6 +225,7 @@ class RescueTest {
     assertThat(saved("manifest.json"))
         .content()
         .containsIgnoringWhitespaces("\"complete\": false, \"ranges\": [[200000, 3000]]");
+    assertThat(saved("partial/out/old")).hasSize(203_000);
 
     Vfs.OpenFile unrelated = client.create("unrelated");
     TestClient.assertErrno(Errno.EIO, () -> vfs.sync(unrelated, false));
@@ -249,7 +259,7 @@ class RescueTest {
     put("large", LARGE);
     vfs.close(Duration.ofMillis(100));
     closed = true;
-    assertThat(saved("-small")).hasBinaryContent(SMALL);
-    assertThat(saved("-large")).hasBinaryContent(LARGE);
+    assertThat(saved("complete/out/small")).hasBinaryContent(SMALL);
+    assertThat(saved("complete/out/large")).hasBinaryContent(LARGE);
   }
 }
