@@ -83,6 +83,7 @@ final class Directories {
     transition.touch(victim);
     if (victim.nlink > 0) {
       loseHint(directory, entry, victim);
+      transition.scope().linkRemoved(transition, directory.id, victim);
       return 0;
     }
     victim.parentCookie = 0;

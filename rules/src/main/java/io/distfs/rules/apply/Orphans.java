@@ -11,6 +11,7 @@ import io.distfs.rules.row.NumberCodec;
 import io.distfs.rules.row.OrphanFloor;
 import io.distfs.rules.row.OrphanRecord;
 import io.distfs.rules.row.Refusal;
+import io.distfs.rules.row.RemovedLinks;
 import io.distfs.rules.row.SessionState;
 import io.distfs.rules.row.Table;
 import io.distfs.rules.row.TrashTable;
@@ -101,6 +102,9 @@ final class Orphans {
         count(transition, id, 1);
       }
     }
+    if (transition.scope().scope() != null) {
+      releaseLinks(transition, session.session(), wish.orphanSequence(), Set.copyOf(wish.held()));
+    }
     transition.setSession(session.reported(wish.orphanSequence()));
     return new Result.None();
   }
@@ -131,6 +135,15 @@ final class Orphans {
     for (InodeId id : held(transition, session)) {
       release(transition, session, id);
     }
+    releaseLinks(transition, session, transition.counters().orphanSequence, Set.of());
+  }
+
+  private static void releaseLinks(
+      Transition transition, SessionId session, long upTo, Set<InodeId> open) {
+    MetaTransaction transaction = transition.transaction();
+    RemovedLinks.between(transaction, session, 0, upTo, Integer.MAX_VALUE).values().stream()
+        .filter(file -> !open.contains(file))
+        .forEach(file -> RemovedLinks.remove(transaction, session, file));
   }
 
   static Result collect(Transition transition, Mutation.CollectOrphans wish) {

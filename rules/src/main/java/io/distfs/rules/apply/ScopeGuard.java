@@ -7,6 +7,7 @@ import io.distfs.rules.row.Inode;
 import io.distfs.rules.row.Level;
 import io.distfs.rules.row.Records;
 import io.distfs.rules.row.Refusal;
+import io.distfs.rules.row.RemovedLinks;
 import io.distfs.rules.row.ScopeState;
 import io.distfs.rules.row.SessionIdentity;
 import io.distfs.rules.row.Written;
@@ -91,6 +92,16 @@ final class ScopeGuard {
   /** OK, or why the scope does not permit the step. */
   Errno check(Mutation.Redo.Step step) {
     return confined == null ? Errno.OK : confined.rule().check(Need.of(step));
+  }
+
+  /** A file has lost a link, and has others. If they all lie outside, it may still be open here. */
+  void linkRemoved(Transition transition, InodeId directory, Inode file) {
+    if (confined != null
+        && transition.level() >= Level.SAFE_DEFAULTS
+        && confined.rule().hasLeftTree(file, directory)) {
+      long number = ++transition.counters().orphanSequence;
+      RemovedLinks.add(transition.transaction(), transition.session(), file.id, number);
+    }
   }
 
   /** The command releases a write lease, but may itself still flush under it. */

@@ -97,6 +97,8 @@ final class SessionCheck {
       case Keys.SESSION_IDENTITY_TAG -> identity(SessionIdentity.decode(session, value));
       case Keys.SESSION_GRANTS_TAG -> grants(session, Grants.decode(value));
       case Keys.SESSION_HELD_TAG -> held(session, key, value);
+      case Keys.SESSION_REMOVED_LINK_TAG, Keys.SESSION_REMOVED_ORDER_TAG ->
+          removedLink(session, key, NumberCodec.decode(value));
       case Keys.SESSION_NAMED_TAG -> named(session, key, value);
       case Keys.SESSION_UPLOAD_TAG ->
           movedUpload(session, new BlockId(Keys.numberAt(key, 1 + Long.BYTES)));
@@ -111,6 +113,22 @@ final class SessionCheck {
       case Keys.SESSION_OF_KEY_TAG -> ofKey(key, value);
       case Keys.SESSION_REVOKED_TAG -> revoked(session, DelegationRow.decode(key, value));
       default -> throw new CorruptStateException("unknown kind of record " + key[0]);
+    }
+  }
+
+  /** Each of the two rows has the other's key as its value. */
+  private void removedLink(SessionId session, byte[] key, long value) {
+    Keys.checkLength(key, 1 + 2 * Long.BYTES);
+    int otherTag =
+        key[0] == Keys.SESSION_REMOVED_LINK_TAG
+            ? Keys.SESSION_REMOVED_ORDER_TAG
+            : Keys.SESSION_REMOVED_LINK_TAG;
+    byte[] other =
+        records.reader().get(Table.SESSION, Keys.tagged(otherTag, session.value(), value));
+    if (records.session(session) == null
+        || other == null
+        || NumberCodec.decode(other) != Keys.numberAt(key, 1 + Long.BYTES)) {
+      inspection.problem("session " + session + " is gone, or has half a record of a removed link");
     }
   }
 

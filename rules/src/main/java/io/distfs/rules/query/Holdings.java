@@ -6,17 +6,23 @@ import io.distfs.rules.row.KeySessions;
 import io.distfs.rules.row.Keys;
 import io.distfs.rules.row.NamedBlocks;
 import io.distfs.rules.row.Records;
+import io.distfs.rules.row.RemovedLinks;
 import io.distfs.rules.row.Table;
 import io.distfs.rules.row.Written;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.key.ScopedKey;
+import io.distfs.shared.message.Answer;
+import io.distfs.shared.message.Mutation;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,6 +68,26 @@ public final class Holdings {
             .anyMatch(
                 session ->
                     records.reader().get(Table.SESSION, Keys.held(session, inode.id)) != null);
+  }
+
+  boolean hasRemovedLink(Inode file) {
+    return !file.isDirectory()
+        && sessions().stream().anyMatch(one -> RemovedLinks.has(records.reader(), one, file.id));
+  }
+
+  /** Adds the {@link RemovedLinks} to a page of orphans, which ends earlier if they do not fit. */
+  Answer.Orphans withRemovedLinks(long after, Answer.Orphans page) {
+    int room = Mutation.HELD_MAX - page.inodes().size();
+    long upTo = page.upTo();
+    NavigableMap<Long, InodeId> files = new TreeMap<>();
+    for (SessionId session : sessions()) {
+      files.putAll(RemovedLinks.between(records.reader(), session, after, upTo, room + 1));
+      while (files.size() > room) {
+        upTo = files.pollLastEntry().getKey() - 1;
+      }
+    }
+    return new Answer.Orphans(
+        Stream.concat(page.inodes().stream(), files.values().stream()).toList(), upTo);
   }
 
   boolean hasWritten(InodeId inode) {

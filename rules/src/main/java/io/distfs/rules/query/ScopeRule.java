@@ -4,7 +4,9 @@ import io.distfs.rules.inode.MappedPermission;
 import io.distfs.rules.row.Dentry;
 import io.distfs.rules.row.Grants;
 import io.distfs.rules.row.Inode;
+import io.distfs.rules.row.Links;
 import io.distfs.rules.row.Records;
+import io.distfs.rules.row.RemovedLinks;
 import io.distfs.rules.row.Xattrs;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.AccessListNames;
@@ -21,9 +23,10 @@ import java.util.Objects;
  * Decides whether a scoped key gets what a request needs, in one view of the state. The leader asks
  * before a request can affect other sessions, and the state machine again for each command.
  *
- * <p>A key reaches the inodes of its {@link Tree}, and the orphans that it holds. It also reaches,
- * without lookups or listings, what it has a write lease on: another mount can move a directory out
- * of the tree while files deep inside are dirty, and their flush must pass. Not thread-safe.
+ * <p>A key reaches the inodes of its {@link Tree}, the orphans that it holds, and its {@link
+ * RemovedLinks}. It also reaches, without lookups or listings, what it has a write lease on:
+ * another mount can move a directory out of the tree while files deep inside are dirty, and their
+ * flush must pass. Not thread-safe.
  */
 public final class ScopeRule {
   private final Records records;
@@ -71,7 +74,12 @@ public final class ScopeRule {
 
   /** Whether the session may get a write lease on an inode, given as a command leaves it. */
   public boolean mayLease(Inode inode) {
-    return isReached(inode) && isPermitted(inode, Need.Access.LEASE);
+    return isReached(inode, Need.Access.LEASE) && isPermitted(inode, Need.Access.LEASE);
+  }
+
+  /** Whether a file that has lost a link in this directory was in the tree, and is no more. */
+  public boolean hasLeftTree(Inode file, InodeId directory) {
+    return tree.containsDirectory(directory, true) && !tree.contains(file);
   }
 
   Tree tree() {
@@ -84,15 +92,22 @@ public final class ScopeRule {
       // An earlier command of the session may be about to create it. If not, the rule refuses.
       return isGranted(id) ? Errno.OK : Errno.ESTALE;
     }
-    if (!isReached(inode)
+    if (!isReached(inode, access)
         && !(access.outlastsMove() && holdings.hasWritten(id) && reachesTargets(id, entries))) {
       return Errno.ESTALE;
     }
     return isPermitted(inode, access) ? Errno.OK : Errno.EACCES;
   }
 
-  private boolean isReached(Inode inode) {
-    return tree.contains(inode) || holdings.hasOrphan(inode);
+  /** A removed link permits no new write lease, whose row would outlast the close. */
+  private boolean isReached(Inode inode, Need.Access access) {
+    boolean isLease = access == Need.Access.LEASE;
+    if (inode.nlink > Links.FEW && holdings.hasRemovedLink(inode)) {
+      return !isLease; // spares the search of all its links
+    }
+    return tree.contains(inode)
+        || holdings.hasOrphan(inode)
+        || (!isLease && holdings.hasRemovedLink(inode));
   }
 
   /** In a directory of the tree, every entry leads to an inode of the tree. */

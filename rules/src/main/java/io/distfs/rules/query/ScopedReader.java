@@ -41,13 +41,15 @@ public final class ScopedReader {
 
   private final Records records;
   private final Scope scope;
+  private final Holdings holdings;
   private final ScopeRule rule;
 
   /** Over a view of the state. */
   public ScopedReader(MetaReader reader, ScopedKey key, ReachCache cache) {
     this.records = new Records(new SnapshotReader(reader, cache), new Ancestors());
     this.scope = key.scope();
-    this.rule = new ScopeRule(records, scope, Holdings.of(records, key), cache);
+    this.holdings = Holdings.of(records, key);
+    this.rule = new ScopeRule(records, scope, holdings, cache);
   }
 
   /** For requests that are no queries. */
@@ -119,7 +121,10 @@ public final class ScopedReader {
           new Answer.Listings(all.listings().stream().map(this::trim).toList());
       case Answer.Names(List<ByteString> names) ->
           new Answer.Names(names.stream().filter(name -> !isHidden(name)).toList());
-      case Answer.Orphans orphans -> new Answer.Orphans(retain(orphans.inodes()), orphans.upTo());
+      case Answer.Orphans orphans ->
+          holdings.withRemovedLinks(
+              ((Query.OrphansAfter) query).orphanSequence(),
+              new Answer.Orphans(retain(orphans.inodes()), orphans.upTo()));
       case Answer.Changed changed -> trim((Query.ChangedDirectories) query, changed);
       case Answer.Settings(EffectiveSettings settings) -> new Answer.Settings(trim(settings));
       case Answer.Limits(List<QuotaStatus> quotas) ->

@@ -16,6 +16,7 @@ import io.distfs.rules.row.Reclaim;
 import io.distfs.rules.row.ReclaimCodec;
 import io.distfs.rules.row.ReclaimTable;
 import io.distfs.rules.row.Records;
+import io.distfs.rules.row.RemovedLinks;
 import io.distfs.rules.row.RepackGrant;
 import io.distfs.rules.row.ServerStates;
 import io.distfs.rules.row.SessionIdentity;
@@ -142,6 +143,12 @@ public final class StateFacts {
   /** The row of a live session, or null. */
   public @Nullable SessionState sessionState(SessionId session) {
     return records.session(session);
+  }
+
+  /** Whether a session has {@link RemovedLinks} that none of its reports covers. */
+  public boolean hasUnreportedLinks(SessionId session) {
+    SessionState state = sessionState(session);
+    return state != null && RemovedLinks.firstUnreported(records.reader(), state) > 0;
   }
 
   /** Whether a server has yet to delete a block that is no longer referenced. */

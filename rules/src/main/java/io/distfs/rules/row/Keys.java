@@ -89,6 +89,8 @@ public final class Keys {
   public static final int SESSION_OF_KEY_TAG = 15;
   public static final int SESSION_TOMBSTONE_TAG = 16;
   public static final int SESSION_TOMBSTONE_QUEUE_TAG = 17;
+  public static final int SESSION_REMOVED_LINK_TAG = 18;
+  public static final int SESSION_REMOVED_ORDER_TAG = 19;
 
   private Keys() {}
 
@@ -234,7 +236,7 @@ public final class Keys {
         .array();
   }
 
-  static byte[] tagged(int tag, long first, long second) {
+  public static byte[] tagged(int tag, long first, long second) {
     byte[] key = new byte[1 + 2 * Long.BYTES];
     key[0] = (byte) tag;
     BigEndian.putLong(key, 1, first);

@@ -3,11 +3,13 @@ package io.distfs.server.access;
 import io.distfs.rules.query.ReachCache;
 import io.distfs.rules.query.ScopedReader;
 import io.distfs.rules.query.SessionScope;
+import io.distfs.rules.query.StateFacts;
 import io.distfs.rules.row.MetaStore;
 import io.distfs.server.metadata.MetadataState;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.id.SessionId;
 import io.distfs.shared.key.Scope;
 import io.distfs.shared.key.ScopedKey;
 import io.distfs.shared.message.Answer;
@@ -195,19 +197,24 @@ public final class ScopeChecks {
 
   /** The same reply to a keep-alive, without the orphans of other trees. */
   public KeepAlive.Reply narrow(
-      Request request, KeepAlive.Reply reply, MetaStore.Snapshot snapshot) {
+      Request request, SessionId session, KeepAlive.Reply reply, MetaStore.Snapshot snapshot) {
     ScopedKey key = request.scoped();
     OrphanPage page = reply.orphans();
-    if (key == null || page == null || page.runs().isEmpty()) {
+    if (key == null || page == null) {
       return reply;
     }
     List<OrphanPage.Run> runs =
         OrphanPage.runsOf(new ScopedReader(snapshot, key, cache).retain(page.inodes()));
-    // Gaps can split the runs into too many. The client then queries the orphans instead.
-    OrphanPage kept =
-        runs.size() > OrphanPage.RUNS_MAX
-            ? new OrphanPage(page.after(), page.after(), page.reported(), List.of())
-            : new OrphanPage(page.after(), page.upTo(), page.reported(), runs);
+    OrphanPage kept;
+    if (new StateFacts(snapshot).hasUnreportedLinks(session)) {
+      kept = null; // only a committed report releases them
+    } else if (runs.size() > OrphanPage.RUNS_MAX || page.upTo() > reply.orphanSequence()) {
+      // Gaps have split the runs into too many, or the page is newer than this snapshot and may
+      // pass a removed link. The client queries the orphans instead.
+      kept = new OrphanPage(page.after(), page.after(), page.reported(), List.of());
+    } else {
+      kept = new OrphanPage(page.after(), page.upTo(), page.reported(), runs);
+    }
     return new KeepAlive.Reply(
         reply.orphanSequence(),
         reply.clusterEpoch(),

@@ -76,7 +76,8 @@ public final class SessionService {
    * @throws FsException ESTALE if it is over, EAGAIN if it is being given up
    */
   public KeepAlive.Reply renew(Request request, KeepAlive message, MetaStore.Snapshot snapshot) {
-    return scopes.narrow(request, renew(message, new StateFacts(snapshot)), snapshot);
+    return scopes.narrow(
+        request, message.session(), renew(message, new StateFacts(snapshot)), snapshot);
   }
 
   private KeepAlive.Reply renew(KeepAlive message, StateFacts facts) {

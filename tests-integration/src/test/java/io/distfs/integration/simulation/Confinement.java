@@ -7,6 +7,7 @@ import io.distfs.rules.row.Inode;
 import io.distfs.rules.row.Keys;
 import io.distfs.rules.row.MetaReader;
 import io.distfs.rules.row.Records;
+import io.distfs.rules.row.RemovedLinks;
 import io.distfs.rules.row.SessionIdentity;
 import io.distfs.rules.row.Table;
 import io.distfs.rules.row.TrashState;
@@ -150,7 +151,10 @@ final class Confinement {
     return identity != null && host.key != null && host.key.equals(identity.key());
   }
 
-  /** A write lease outlasts a move, but must have begun within the tree. So must a hold. */
+  /**
+   * A write lease outlasts a move, but must have begun within the tree. So must a hold, and a
+   * removed link.
+   */
   private void checkHoldings(Host host, Watched key, MetaReader rows, List<Inode> orphans) {
     long now = cluster.simulator.now();
     Set<InodeId> written = new TreeSet<>();
@@ -158,6 +162,8 @@ final class Confinement {
         cluster.witness.facts().sessions().stream().map(one -> one.session()).toList()) {
       if (isOf(host, new Records(rows), session)) {
         Written.of(rows, session).forEach(row -> written.addAll(row.inodes()));
+        written.addAll(
+            RemovedLinks.between(rows, session, 0, Long.MAX_VALUE - 1, Integer.MAX_VALUE).values());
         orphans.stream()
             .filter(
                 orphan ->
@@ -177,7 +183,7 @@ final class Confinement {
               || key.hasCreated(inode)
               || key.model.isReachedSince(inode, now),
           host,
-          "has a write lease on inode " + inode);
+          "has a write lease on, or a removed link to, inode " + inode);
       key.model.reach(inode);
     }
     key.written.clear();

@@ -55,11 +55,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** What a scoped key gets of another tree, and what its own costs. */
 @InSimulatedTime
@@ -333,6 +337,52 @@ class ScopedKeysTest {
       }
     }
     return count;
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"MOUNT", "WITHOUT_LEASES", "WITHOUT_WRITE_BEHIND"})
+  void anOpenFileOutlastsItsOnlyLinkInTheTree(CrowdMember.Type type, SimulatedNetwork network) {
+    Rig rig = new Rig(network, "");
+    Vfs outside = rig.homes.vfs;
+    List<InodeId> files = rig.makeFiles(outside, rig.other, SMALL_BYTES).subList(0, 4);
+    IntFunction<FileName> name = i -> FileName.of("f" + i);
+    for (int i = 0; i < files.size(); i++) {
+      Attributes _ = outside.link(files.get(i), rig.own, name.apply(i), Credentials.ROOT);
+    }
+    outside.syncAll();
+    CrowdMember mount = new CrowdMember(rig.cluster, rig.host, type);
+    List<Vfs.OpenFile> open = files.subList(0, 2).stream().map(mount::open).toList();
+    MetadataClient sameKey = rig.session(rig.host).metadata();
+    Consumer<InodeId> requireUnreachable =
+        file ->
+            assertThatThrownBy(() -> sameKey.query(new Query.GetAttributes(file)))
+                .hasMessageStartingWith("ESTALE");
+
+    mount.run(
+        vfs -> {
+          vfs.unlink(rig.own, name.apply(0), Credentials.ROOT);
+          InodeId _ = Homes.makeFile(vfs, rig.own, FileName.of("new"), Homes.OPEN_FILE, 100);
+          vfs.rename(rig.own, FileName.of("new"), rig.own, name.apply(1), 0, Credentials.ROOT);
+          vfs.unlink(rig.own, name.apply(2), Credentials.ROOT);
+        });
+    outside.unlink(rig.own, name.apply(3), Credentials.ROOT);
+    Cluster.sleep(Duration.ofSeconds(15));
+    files.subList(2, 4).forEach(requireUnreachable);
+    outside.unlink(rig.other, name.apply(1), Credentials.ROOT);
+    Cluster.sleep(Duration.ofSeconds(15));
+
+    for (Vfs.OpenFile file : open) {
+      mount.run(
+          vfs -> {
+            Homes.write(vfs, file, SMALL_BYTES, 2 * SMALL_BYTES);
+            vfs.sync(file, false);
+            Homes.requireContent(vfs, file, 2 * SMALL_BYTES);
+            vfs.release(file);
+          });
+    }
+    Homes.requireContent(outside, files.getFirst(), 2 * SMALL_BYTES);
+    Cluster.sleep(Duration.ofSeconds(15));
+    files.forEach(requireUnreachable);
   }
 
   @Test
