@@ -28,8 +28,11 @@ final class QuotaAllowance {
   private final MetadataCache cache;
   private final WriteLeases leases;
   private final UnaryOperator<Attributes> withBuffered;
+
+  /** For each file, an entry that this client has made or asked for. It may not exist. */
   private final LruMap<InodeId, Footprint.Entry> made =
       new LruMap<>(MADE_MAX, LruMap.Use.INSERTION);
+
   private long bytes;
   private int files;
 
@@ -45,7 +48,7 @@ final class QuotaAllowance {
       return true;
     }
     return switch (mutation) {
-      case Mutation.Link link -> isBesideOnlyName(link);
+      case Mutation.Link link -> isBesideAnother(link);
       case Mutation.Rename rename when !rename.parent().equals(rename.newParent()) -> {
         // What lies below a directory, and where other links lie, only the servers know.
         Attributes moved = cache.target(rename.parent(), rename.name());
@@ -73,15 +76,18 @@ final class QuotaAllowance {
     }
   }
 
-  /** As git publishes each object. */
-  private boolean isBesideOnlyName(Mutation.Link link) {
+  /** A further link in one directory adds to no quota. Git publishes each object like that. */
+  private boolean isBesideAnother(Mutation.Link link) {
     Footprint.Entry entry = made.get(link.inode());
-    Attributes named = entry == null ? null : cache.target(entry.directory(), entry.name());
-    return entry != null
-        && entry.directory().equals(link.newParent())
-        && named != null
-        && named.inode().equals(link.inode())
-        && named.nlink() == 1;
+    Attributes named =
+        entry == null || !entry.directory().equals(link.newParent())
+            ? null
+            : cache.target(entry.directory(), entry.name());
+    if (named != null && named.inode().equals(link.inode())) {
+      return true;
+    }
+    made.put(link.inode(), new Footprint.Entry(link.newParent(), link.newName()));
+    return false;
   }
 
   private static boolean changesOwner(Attributes inode, AttributeChange change) {

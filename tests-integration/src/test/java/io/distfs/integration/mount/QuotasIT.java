@@ -110,6 +110,20 @@ final class QuotasIT {
   }
 
   @Test
+  void furtherLinksInOneDirectoryCostFewCommits() throws IOException {
+    TwoMounts.Seen tree = mounts.newFolder();
+    distfs("set " + tree.byOne() + " quota=1GiB");
+    List<HostPort> servers = HostPort.parseAll(mounts.cluster().addresses());
+    try (AdminClient admin = new AdminClient(servers)) {
+      long before = admin.verify(servers.getFirst()).appliedIndex();
+      Shell.bash(
+          "cd %s; mkdir d; : >f; for i in {1..300}; do ln f d/$i; done; sync d"
+              .formatted(tree.byOther()));
+      assertThat(admin.verify(servers.getFirst()).appliedIndex() - before).isLessThan(100);
+    }
+  }
+
+  @Test
   void farLimitOfFilesCostsFewCommitsAndIsStillExact() throws IOException {
     TwoMounts.Seen tree = mounts.newFolder();
     distfs("set " + tree.byOne() + " quota-files=4700");
