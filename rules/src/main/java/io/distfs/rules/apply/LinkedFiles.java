@@ -32,6 +32,9 @@ final class LinkedFiles {
   /** Most of them are former entries that snapshots keep, which cost little to pass. */
   private static final int ROWS_MAX = 1_000_000;
 
+  /** Of the attempt that precedes the walk, which must cost a small tree little. */
+  private static final int ROWS_FIRST = 1024;
+
   private final Transition transition;
   private final InodeId top;
   private final Set<InodeId> found = new LinkedHashSet<>();
@@ -44,7 +47,7 @@ final class LinkedFiles {
 
   /** Null if there are too many to look at. */
   @Nullable Set<InodeId> find() {
-    if (countsDirectories() && readLinks(Links.FEW, Links.FEW)) {
+    if (countsDirectories() && readLinks(Links.FEW, ROWS_FIRST)) {
       return found; // the tree may be large only because of those links
     }
     found.clear();

@@ -4,6 +4,7 @@ import io.distfs.rules.inode.Protection;
 import io.distfs.rules.row.Dentry;
 import io.distfs.rules.row.Inode;
 import io.distfs.rules.row.Keys;
+import io.distfs.rules.row.Level;
 import io.distfs.rules.row.Limits;
 import io.distfs.rules.row.Links;
 import io.distfs.rules.row.MetaTransaction;
@@ -89,12 +90,34 @@ public final class TrashArrival {
       case GATHER -> gather(step);
       case LINK -> link(step);
       case LAST_LINK -> lastLink(step);
-      case RECOUNT -> linksRead += TrashedLinks.recount(transition, transition.named(step.inode()));
+      case RECOUNT -> recount(step);
     }
     Set<InodeId> inodes = new LinkedHashSet<>(transition.changed());
     inodes.removeIf(inode -> inode.value() >= firstNew);
     names.removeIf(name -> name.directory().value() >= firstNew);
     return new Changed(inodes, new LinkedHashSet<>(names));
+  }
+
+  /** The step that corrects a file's count. From level 17 it carries the result. */
+  public TrashChange.Step planRecount(InodeId id) {
+    Inode file = transition.records().inode(id);
+    if (file == null || transition.level() < Level.SAFE_DEFAULTS) {
+      return new TrashChange.Step(TrashChange.Step.Kind.RECOUNT, id, 0, 0);
+    }
+    return new TrashChange.Step(
+        TrashChange.Step.Kind.RECOUNT, id, file.trashedLinks, TrashedLinks.count(transition, file));
+  }
+
+  private void recount(TrashChange.Step step) {
+    Inode file = transition.named(step.inode());
+    linksRead += file.nlink; // here, or by the plan
+    if (step.run() == 0 || transition.level() < Level.SAFE_DEFAULTS) {
+      TrashedLinks.correct(transition, file, TrashedLinks.count(transition, file));
+    } else {
+      // If another directory has left the trash since, the leader starts another pass.
+      Refusal.when(step.run() != file.trashedLinks || step.number() > file.nlink, Errno.ESTALE);
+      TrashedLinks.correct(transition, file, (int) step.number());
+    }
   }
 
   private void enter(Inode inode) {

@@ -69,17 +69,17 @@ public final class TrashedLinks {
     }
   }
 
-  /** Returns how many links it has read. */
-  static int recount(Transition transition, Inode file) {
-    int count = count(transition.transaction(), transition.trashGuard(), file);
+  /** Stores the result of a {@linkplain #count recount}. */
+  static void correct(Transition transition, Inode file, int count) {
     if (file.trashedLinks > 0 && count != file.trashedLinks) {
       set(transition, file, count);
       transition.touch(file);
     }
-    return file.nlink;
   }
 
-  private static int count(MetaReader reader, TrashGuard trash, Inode file) {
+  static int count(Transition transition, Inode file) {
+    MetaReader reader = transition.transaction();
+    TrashGuard trash = transition.trashGuard();
     int count = trash.holds(file) ? 1 : 0;
     LinkGroups links = Links.further(reader, file.id);
     for (byte[] link; (link = links.next()) != null; ) {

@@ -121,6 +121,10 @@ final class ArrivalPlan {
     return null;
   }
 
+  void offerRecount(InodeId file) {
+    offer(arrival.planRecount(file));
+  }
+
   /** Takes a step unless it is refused or needless, or would wait for an unresponsive mount. */
   void offer(TrashChange.Step step) {
     scratch.begin();

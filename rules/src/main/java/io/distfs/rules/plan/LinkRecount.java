@@ -59,8 +59,7 @@ public final class LinkRecount {
         if (plan.isFull()) {
           position = rows.key();
         } else {
-          InodeId file = new InodeId(Keys.numberAt(rows.key(), 1));
-          plan.offer(new TrashChange.Step(TrashChange.Step.Kind.RECOUNT, file, 0, 0));
+          plan.offerRecount(new InodeId(Keys.numberAt(rows.key(), 1)));
         }
       }
     }

@@ -160,21 +160,28 @@ public final class SnapshotReader implements MetaReader {
       }
       return withParent(inode, SnapshotIds.of(number, primary), inode.parentCookie);
     }
-    InodeId id = SnapshotIds.of(number, inode.id);
-    SnapshotLinks.Link link = found.get(id);
-    if (link == null) {
-      MetaReader before = known.reader();
-      link =
-          new SnapshotLinks(before, inode.id, new Records(before).inode(inode.id), number)
-              .find(
-                  listed == null ? snapshot.directory() : listed,
-                  directory -> known.contains(number, directory));
+    SnapshotLinks.Link link =
+        found.computeIfAbsent(
+            SnapshotIds.of(number, inode.id), _ -> otherLink(snapshot, inode.id, known));
+    return link == null
+        ? null
+        : withParent(inode, SnapshotIds.of(number, link.directory()), link.cookie());
+  }
+
+  private SnapshotLinks.@Nullable Link otherLink(
+      SnapshotRecord snapshot, InodeId inode, Containment known) {
+    InodeId root = root(snapshot);
+    InodeId last = SnapshotIds.live(cache == null ? root : cache.lastLink(root, inode));
+    MetaReader before = known.reader();
+    SnapshotLinks.Link link =
+        new SnapshotLinks(before, inode, new Records(before).inode(inode), snapshot.number())
+            .find(
+                listed == null ? last : listed,
+                one -> isCached(snapshot, one) || known.contains(snapshot.number(), one));
+    if (link != null && cache != null) {
+      cache.addLink(root, inode, link.directory());
     }
-    if (link != null) {
-      found.put(id, link);
-      return withParent(inode, SnapshotIds.of(number, link.directory()), link.cookie());
-    }
-    return null;
+    return link;
   }
 
   private boolean isCached(SnapshotRecord snapshot, InodeId directory) {

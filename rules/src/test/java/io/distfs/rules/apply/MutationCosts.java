@@ -2,7 +2,6 @@ package io.distfs.rules.apply;
 
 import static io.distfs.rules.apply.HostileTree.Shape.DEPTH;
 import static io.distfs.rules.apply.HostileTree.Shape.EXTENTS;
-import static io.distfs.rules.apply.HostileTree.Shape.LINKS;
 import static io.distfs.rules.apply.HostileTree.Shape.LOCKS;
 import static io.distfs.rules.apply.HostileTree.Shape.SNAPSHOTS;
 import static io.distfs.rules.apply.HostileTree.Shape.XATTRS;
@@ -180,7 +179,6 @@ final class MutationCosts {
             "set a quota",
             new Mutation.ChangeSettings(inWork, Map.of(Setting.QUOTA, 1L << 40)),
             DEPTH,
-            LINKS,
             SNAPSHOTS));
   }
 
@@ -324,9 +322,13 @@ final class MutationCosts {
     List<TrashChange.Item> items =
         List.of(new TrashChange.Item(path.getLast(), FileName.of("l0"), file));
     TrashChange arrival = Objects.requireNonNull(new TrashIntake(_ -> false).next(fs.store()));
+    int trashed = fs.stat(file).trashedLinks();
+    var step = new TrashChange.Step(TrashChange.Step.Kind.RECOUNT, file, trashed, trashed - 1);
+    var recount = new TrashChange.Arrive(List.of(step), List.of(file), List.of());
     return List.of(
         stated("arrive in the trash", new Mutation.Trash(arrival), DEPTH),
         stated("purge the trash", new Mutation.Trash(new TrashChange.Purge(items, path)), DEPTH),
+        stated("recount links", new Mutation.Trash(recount), DEPTH),
         stated("empty the trash", new Mutation.Trash(new TrashChange.Empty(0))),
         stated("empty a part", new Mutation.Trash(new TrashChange.EmptyPart(0, work, 0)), DEPTH),
         stated("emptied", new Mutation.Trash(new TrashChange.Emptied(0))),

@@ -41,7 +41,9 @@ public sealed interface TrashChange {
    *
    * @param inode the inode for {@link Kind#ENTER} and {@link Kind#RECOUNT}; otherwise the directory
    *     of the removal
-   * @param number the inode for {@link Kind#GATHER}; the former cookie of a hard link
+   * @param run for {@link Kind#RECOUNT} the count to replace, or 0 if the state machine counts
+   * @param number the inode for {@link Kind#GATHER}; the new count for {@link Kind#RECOUNT}; the
+   *     former cookie of a hard link
    */
   record Step(Kind kind, InodeId inode, long run, long number) {
     /** What a step does. The order is part of the format. */
