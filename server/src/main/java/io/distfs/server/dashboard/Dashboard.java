@@ -71,7 +71,7 @@ public final class Dashboard {
     this.leader = reader;
 
     this.summary = cached(() -> reader.summary(ownSummary));
-    this.mounts = cached(() -> reader.inspector().mounts());
+    this.mounts = cached(() -> reader.inspector().mountsWithModes());
     this.locks = cached(() -> reader.inspector().locks(LOCKS_MAX));
     this.quotas =
         new Cached<>(() -> reader.quotas(QUOTAS_MAX), SCAN_LIFETIME, Scheduler.current()::nanos);
