@@ -15,11 +15,11 @@ import io.distfs.rules.row.SnapshotTable;
 import io.distfs.rules.row.StoredSettings;
 import io.distfs.rules.row.Table;
 import io.distfs.rules.row.VersionCursor;
-import io.distfs.shared.cache.LruMap;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SnapshotIds;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.setting.SettingsOwner;
+import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -32,8 +32,7 @@ public final class SnapshotReader implements MetaReader {
   private final MetaReader base;
 
   /** The entries of files whose primary one is not in the snapshot, for the rest of a listing. */
-  private final Map<InodeId, SnapshotLinks.Link> found =
-      new LruMap<>(Query.PAGE_MAX, LruMap.Use.INSERTION);
+  private final Map<InodeId, SnapshotLinks.Link> found = new HashMap<>();
 
   /** The directory whose entries were read last: the files that are read next have a link there. */
   private @Nullable InodeId listed;
@@ -159,6 +158,9 @@ public final class SnapshotReader implements MetaReader {
         }
       }
       return withParent(inode, SnapshotIds.of(number, primary), inode.parentCookie);
+    }
+    if (found.size() == Query.PAGE_MAX) {
+      found.clear();
     }
     SnapshotLinks.Link link =
         found.computeIfAbsent(
