@@ -50,8 +50,34 @@ class FakeClusterTest {
     assertThat(cluster.applied()).containsExactly(write(1), write(3));
   }
 
+  @Test
+  void anEndedSessionIsAdoptedAndItsChangesAreRedoneUpToARefusal() {
+    UUID nonce = UUID.randomUUID();
+    SessionId ended = open(nonce);
+    cluster.forgetSessions();
+    SessionId next = open();
+    cluster.inlineBytesMax(10);
+    List<Mutation.Redo.Step> steps =
+        Stream.of(write(1), write(11), write(2))
+            .map(change -> new Mutation.Redo.Step(Timestamp.EPOCH, change, List.of()))
+            .toList();
+
+    Outcome adopted = send(new Command(next, 1, 1, new Mutation.AdoptSession(ended, nonce)));
+    Outcome redone = send(new Command(next, 2, 2, new Mutation.Redo(steps)));
+
+    assertThat(adopted.result()).isEqualTo(new Result.Adopted(0, List.of()));
+    assertThat(((Result.Parts) redone.result()).outcomes())
+        .extracting(Outcome::errno)
+        .containsExactly(Errno.OK, Errno.E2BIG);
+    assertThat(cluster.applied()).endsWith(write(1));
+  }
+
   private SessionId open() {
-    Mutation open = new Mutation.OpenSession(UUID.randomUUID(), ByteString.EMPTY);
+    return open(UUID.randomUUID());
+  }
+
+  private SessionId open(UUID nonce) {
+    Mutation open = new Mutation.OpenSession(nonce, ByteString.EMPTY);
     return ((Result.SessionOpened) send(Command.system(open)).result()).session();
   }
 

@@ -70,6 +70,7 @@ final class MutationCosts {
     return Stream.of(
             entries(),
             flushes(),
+            redos(),
             attributes(),
             data(),
             snapshots(),
@@ -150,6 +151,31 @@ final class MutationCosts {
             flush(
                 index ->
                     Scenario.write(tree.files.get(index), List.of(Scenario.inline(BYTES, 1, 1)))),
+            DEPTH));
+  }
+
+  private Mutation redo(IntFunction<Mutation> change, IntFunction<InodeId> listed) {
+    return new Mutation.Redo(
+        batch(
+            index -> {
+              var unchanged = new InodeVersion(listed.apply(index), Mutation.Redo.ANY_VERSION);
+              return new Mutation.Redo.Step(NOW, change.apply(index), List.of(unchanged));
+            }));
+  }
+
+  private List<StatedCost> redos() {
+    HostileTree.Sender other = tree.senders.get(sender.key() == null ? 1 : 0);
+    return List.of(
+        stated("adopt", new Mutation.AdoptSession(other.session(), other.nonce()), LOCKS)
+            .endingWith(sender.key() == null ? Errno.OK : Errno.ESTALE),
+        stated("redo creations", redo(index -> make(index, FileType.DIRECTORY), _ -> work), DEPTH),
+        stated(
+            "redo unlinks",
+            redo(index -> fs.unlink(tree.directories.get(index), "f"), tree.files::get),
+            DEPTH),
+        stated(
+            "redo unlinks of links",
+            redo(index -> fs.unlink(tree.links, "l" + index), _ -> file),
             DEPTH));
   }
 
