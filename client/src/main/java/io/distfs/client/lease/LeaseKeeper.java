@@ -110,6 +110,9 @@ public final class LeaseKeeper {
 
   /** What this client has changed, and the servers may not have heard of. Thread-safe. */
   public interface Ahead {
+    /** Whether close(2) and changes of names return before their commit. */
+    boolean coversAll();
+
     /** Whether something of an inode lies in a buffer. */
     boolean isBuffered(InodeId inode);
 

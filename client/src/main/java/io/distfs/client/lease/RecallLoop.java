@@ -51,7 +51,7 @@ final class RecallLoop {
 
   RecallLoop(LeaseKeeper.Parts parts) {
     this.parts = parts;
-    this.turns = new Turns(parts.writes(), parts.clock());
+    this.turns = new Turns(parts.writes(), parts.clock(), parts.ahead()::coversAll);
     this.evictions =
         new EvictionReporter(parts.held(), parts.writes(), parts.frontEnd()::isOpen, parts.clock());
   }

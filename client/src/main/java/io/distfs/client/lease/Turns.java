@@ -7,6 +7,8 @@ import io.distfs.shared.message.AwaitRecall;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets mounts that change the same inode take turns of many changes: a write lease that went to and
@@ -36,6 +38,7 @@ final class Turns {
 
   private final WriteLeases leases;
   private final ClientClock clock;
+  private final BooleanSupplier writesBehind;
 
   /** When others last wanted to change an inode, by its hash. */
   private final AtomicLongArray wantedNanos = new AtomicLongArray(PLACES);
@@ -43,7 +46,8 @@ final class Turns {
   private final AtomicInteger unused = new AtomicInteger();
   private volatile long restUntilNanos;
 
-  Turns(WriteLeases leases, ClientClock clock) {
+  Turns(WriteLeases leases, ClientClock clock, BooleanSupplier writesBehind) {
+    this.writesBehind = writesBehind;
     this.leases = leases;
     this.clock = clock;
     this.restUntilNanos = clock.nanos();
@@ -74,7 +78,7 @@ final class Turns {
     for (long left = leftNanos(inode); left > 0; left = leftNanos(inode)) {
       Waiting.pause(Duration.ofNanos(left));
     }
-    WriteLeases.Use use = leases.use(inode);
+    WriteLeases.Use use = use(inode);
     if (use != null && use.lastNanos() - begun > 0) {
       unused.set(0);
     } else if (use != null && unused.incrementAndGet() >= UNUSED_MAX) {
@@ -87,8 +91,19 @@ final class Turns {
     return leases.isWaited(recall.inode());
   }
 
-  private long leftNanos(InodeId inode) {
+  /**
+   * Where each close waits for its commit, a turn saves one commit in two, and would hold up the
+   * other mount for many. So changes do not extend it.
+   */
+  private WriteLeases.@Nullable Use use(InodeId inode) {
     WriteLeases.Use use = leases.use(inode);
+    return use == null || writesBehind.getAsBoolean()
+        ? use
+        : new WriteLeases.Use(use.firstNanos(), use.firstNanos());
+  }
+
+  private long leftNanos(InodeId inode) {
+    WriteLeases.Use use = use(inode);
     long now = clock.nanos();
     return use == null
         ? 0

@@ -303,6 +303,11 @@ final class ClientAssembly {
   /** What lies in write buffers, and behind it what is on its way without being waited for. */
   private record ChangedAhead(WriteBehind behind, FileSync sync) implements LeaseKeeper.Ahead {
     @Override
+    public boolean coversAll() {
+      return behind.coversAll();
+    }
+
+    @Override
     public boolean isBuffered(InodeId inode) {
       return sync.isBuffered(inode);
     }

@@ -22,7 +22,7 @@ class TurnsTest {
   private final FakeClock clock = new FakeClock();
   private final WriteLeases leases =
       new WriteLeases(new HeldLeases(clock, Validity.ofNanos(clock, 0)), clock);
-  private final Turns turns = new Turns(leases, clock);
+  private final Turns turns = new Turns(leases, clock, () -> true);
 
   @BeforeEach
   void lease() {
@@ -45,6 +45,16 @@ class TurnsTest {
     }
 
     assertThat(turns.isOwn(DROP)).isFalse();
+  }
+
+  @Test
+  void withoutWriteBehindChangesDoNotExtendATurn() {
+    Turns brief = new Turns(leases, clock, () -> false);
+    assertThat(brief.isOwn(DROP)).isFalse();
+    clock.advance(Duration.ofMillis(10));
+    leases.dirtied(List.of(FOLDER), List.of());
+
+    assertThat(brief.isOwn(DROP)).isFalse();
   }
 
   @Test
