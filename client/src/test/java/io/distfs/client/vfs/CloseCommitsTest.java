@@ -7,6 +7,7 @@ import static io.distfs.shared.libc.OpenFlags.O_RDONLY;
 import static io.distfs.shared.libc.OpenFlags.O_TRUNC;
 import static io.distfs.shared.libc.OpenFlags.O_WRONLY;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.distfs.client.fake.FakeCluster;
 import io.distfs.client.fake.HurriedClock;
@@ -56,6 +57,8 @@ final class CloseCommitsTest {
   @BeforeEach
   void lease() {
     cluster.spareBytes(1L << 40);
+    // The session's first report would send the queue too.
+    await().until(() -> cluster.applied().stream().anyMatch(Mutation.ReportHeld.class::isInstance));
     lease(client);
     clock.run(0);
   }
