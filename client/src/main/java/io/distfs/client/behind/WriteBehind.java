@@ -1,8 +1,10 @@
 package io.distfs.client.behind;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.distfs.client.call.CompoundCall;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.clock.Deadline;
+import io.distfs.client.journal.ReplayRecord;
 import io.distfs.client.journal.StateRecord;
 import io.distfs.client.lease.Name;
 import io.distfs.client.lease.WriteLeases;
@@ -13,6 +15,7 @@ import io.distfs.client.meta.MetaSession;
 import io.distfs.client.meta.MetadataClient;
 import io.distfs.client.trace.CallTrace;
 import io.distfs.rules.inode.Prediction;
+import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.FileType;
@@ -80,6 +83,9 @@ public final class WriteBehind {
      * A change has its outcome; with an error it is lost. Releases its dirty marks. Must not block.
      */
     void ended(Foreseen change, Outcome outcome);
+
+    /** In place of that, if the session has ended and the journal is replayed. */
+    void leftToReplay(Foreseen change);
   }
 
   /** A file whose newest bytes come after all dirty changes, and before the next. */
@@ -241,9 +247,17 @@ public final class WriteBehind {
 
   /** Takes a change while the leases are locked; false if it has to be synchronous. */
   public boolean add(Foreseen change) {
+    return add(change, List.of());
+  }
+
+  /** As {@link #add(Foreseen)} for a write, with the journal positions of its chunks. */
+  public boolean add(Foreseen change, List<Long> chunks) {
     DirtyQueue queue = queue();
-    Dirty dirty = new Dirty(change);
-    if (queue == null || !queue.add(dirty)) {
+    if (queue == null) {
+      return false;
+    }
+    Dirty dirty = new Dirty(change, chunks, queue.session());
+    if (!queue.add(dirty)) {
       return false;
     }
     queued(queue, dirty);
@@ -253,7 +267,10 @@ public final class WriteBehind {
   /** As {@link #add} for a change that makes an inode of the given id; null if there is none. */
   public @Nullable Foreseen make(Function<InodeId, Foreseen> make) {
     DirtyQueue queue = queue();
-    Dirty dirty = queue == null ? null : queue.make(inode -> new Dirty(make.apply(inode)));
+    Dirty dirty =
+        queue == null
+            ? null
+            : queue.make(inode -> new Dirty(make.apply(inode), List.of(), queue.session()));
     if (queue == null || dirty == null) {
       return null;
     }
@@ -424,8 +441,14 @@ public final class WriteBehind {
     final List<Name> names;
     final int bytes;
 
-    Dirty(Foreseen change) {
+    final List<Long> chunks;
+    final MetaSession session;
+    final long position = metadata.changes().nextPosition();
+
+    Dirty(Foreseen change, List<Long> chunks, MetaSession session) {
       this.change = change;
+      this.chunks = chunks;
+      this.session = session;
       this.bytes = change.bytes();
       this.inodes = change.inodes();
       this.names = Name.changedBy(change.mutation());
@@ -434,6 +457,24 @@ public final class WriteBehind {
     @Override
     public Mutation.Together.Part part() {
       return new Mutation.Together.Part(change.subject().times().ctime(), change.mutation());
+    }
+
+    @Override
+    public long position() {
+      return position;
+    }
+
+    @Override
+    public void journal(boolean followsBarriers) {
+      var entry =
+          new ReplayRecord.Change(
+              position,
+              position,
+              change.mutation(),
+              change.after(),
+              chunks,
+              CompoundCall.request());
+      metadata.changes().addChange(session, entry, followsBarriers);
     }
 
     @Override
@@ -459,7 +500,14 @@ public final class WriteBehind {
         queuedBytes.addAndGet(-Foreseen.wireBytes(bytes()));
         leases.settled(inodes, names);
         inodes.forEach(opens::remove);
-        owner.ended(change, outcome);
+        if (outcome.errno() == Errno.OK) {
+          owner.ended(change, outcome);
+        } else if (session.isReplayed()) {
+          owner.leftToReplay(change);
+        } else {
+          owner.ended(change, outcome);
+          metadata.changes().remove(List.of(position));
+        }
       } finally {
         lock.unlock();
       }

@@ -12,6 +12,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 public final class CompoundCall {
   private static final ScopedValue<AtomicBoolean> HAS_CHANGED = ScopedValue.newInstance();
 
+  private static final ScopedValue<Long> REQUEST = ScopedValue.newInstance();
+
   private CompoundCall() {}
 
   /** The steps of a call without a result. */
@@ -38,6 +40,23 @@ public final class CompoundCall {
               steps.run();
               return true;
             });
+  }
+
+  /** As {@link #run(Steps)} for a request that the kernel resends if this process dies. */
+  public static <X extends Exception> void run(long request, Steps<X> steps) throws X {
+    run(
+        () ->
+            ScopedValue.where(REQUEST, request)
+                .call(
+                    () -> {
+                      steps.run();
+                      return true;
+                    }));
+  }
+
+  /** The request that the thread serves, or 0. */
+  public static long request() {
+    return REQUEST.orElse(0L);
   }
 
   /** A step has changed names or attributes. Does nothing outside a call. */

@@ -4,16 +4,22 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.call.BeforeWait;
 import io.distfs.client.call.ConcurrencyLimit;
 import io.distfs.client.clock.Deadline;
+import io.distfs.client.journal.ChangeJournal;
+import io.distfs.client.journal.StateJournal;
 import io.distfs.client.trace.CallTrace;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.inspect.WaitReason;
 import io.distfs.shared.runtime.Scheduler;
-import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -21,12 +27,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The memory of all write buffers: chunks of fixed size off the heap, within a hard limit; writers
- * wait when it is used up. Only the collector frees a chunk, so that nothing that still sends from
- * one can touch foreign memory. Thread-safe.
+ * wait when it is used up. The memory of a chunk stays addressable, so that nothing that still
+ * sends from one can touch foreign memory. A chunk is free once its writer and its journal record
+ * have both let go of it. Thread-safe.
  */
 public final class ChunkPool {
   /** Bytes of one chunk. */
-  public static final int CHUNK_BYTES = 64 << 10;
+  public static final int CHUNK_BYTES = StateJournal.CHUNK_BYTES;
 
   private static final long WAIT_ROUND_NANOS = 50_000_000L;
   private static final long IDLE_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
@@ -40,12 +47,19 @@ public final class ChunkPool {
   private final ReentrantLock lock = Scheduler.current().newLock();
   private final Condition freed = lock.newCondition();
   private final int chunksMax;
+  private final ChangeJournal journal;
 
   @GuardedBy("lock")
   private final ArrayDeque<ByteBuffer> free = new ArrayDeque<>();
 
   @GuardedBy("lock")
-  private int allocated;
+  private final IdentityHashMap<ByteBuffer, Slot> slots = new IdentityHashMap<>();
+
+  @GuardedBy("lock")
+  private final Map<Integer, Slot> slotsByIndex = new HashMap<>();
+
+  @GuardedBy("lock")
+  private final BitSet indexes = new BitSet();
 
   @GuardedBy("lock")
   private boolean wasUsed;
@@ -53,9 +67,63 @@ public final class ChunkPool {
   @GuardedBy("lock")
   private long usedNanos;
 
-  /** A pool of at most so many bytes. */
+  private static final class Slot {
+    final int index;
+    final ByteBuffer memory;
+    int holders;
+
+    Slot(int index, ByteBuffer memory) {
+      this.index = index;
+      this.memory = memory;
+    }
+  }
+
+  /** A pool of at most so many bytes, without a journal. */
   public ChunkPool(long bytesMax) {
+    this(bytesMax, new ChangeJournal(StateJournal.NONE));
+  }
+
+  /** A pool in the memory of a journal. */
+  public ChunkPool(long bytesMax, ChangeJournal journal) {
     this.chunksMax = (int) Math.max(64, bytesMax / CHUNK_BYTES);
+    this.journal = journal;
+    journal.onChunkRemoved(index -> release(List.of(memoryOf(index))));
+  }
+
+  ChangeJournal journal() {
+    return journal;
+  }
+
+  /** Holds a chunk for its journal record, and returns its index. */
+  int retain(ByteBuffer chunk) {
+    lock.lock();
+    try {
+      Slot slot = Objects.requireNonNull(slots.get(chunk));
+      slot.holders++;
+      return slot.index;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Holds a chunk for a predecessor's record, before any chunk is acquired. */
+  public void inherit(int index) {
+    lock.lock();
+    try {
+      allocate(index).holders = 1;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Of a chunk that has a record. */
+  public ByteBuffer memoryOf(int index) {
+    lock.lock();
+    try {
+      return Objects.requireNonNull(slotsByIndex.get(index)).memory;
+    } finally {
+      lock.unlock();
+    }
   }
 
   /**
@@ -88,7 +156,7 @@ public final class ChunkPool {
   private @Nullable List<ByteBuffer> tryTake(int count) {
     lock.lock();
     try {
-      return free.size() + chunksMax - allocated >= count ? take(count) : null;
+      return free.size() + chunksMax - slots.size() >= count ? take(count) : null;
     } finally {
       lock.unlock();
     }
@@ -98,14 +166,18 @@ public final class ChunkPool {
   public void release(List<ByteBuffer> chunks) {
     lock.lock();
     try {
-      free.addAll(chunks);
+      for (ByteBuffer chunk : chunks) {
+        if (--Objects.requireNonNull(slots.get(chunk)).holders == 0) {
+          free.add(chunk);
+        }
+      }
       freed.signalAll();
     } finally {
       lock.unlock();
     }
   }
 
-  /** Internal: leaves the free chunks to the collector if none was taken for a while. */
+  /** Internal: gives the free chunks back to the system if none was taken for a while. */
   public void trim(long nowNanos) {
     lock.lock();
     try {
@@ -113,8 +185,14 @@ public final class ChunkPool {
         wasUsed = false;
         usedNanos = nowNanos;
       } else if (nowNanos - usedNanos >= IDLE_NANOS_MAX) {
-        allocated -= free.size();
-        free.clear();
+        usedNanos = nowNanos;
+        for (ByteBuffer chunk = free.poll(); chunk != null; chunk = free.poll()) {
+          int index = Objects.requireNonNull(slots.remove(chunk)).index;
+          slotsByIndex.remove(index);
+          indexes.clear(index);
+          journal.state().discardChunk(index);
+        }
+        journal.state().trim();
       }
     } finally {
       lock.unlock();
@@ -125,7 +203,7 @@ public final class ChunkPool {
   public long usedBytes() {
     lock.lock();
     try {
-      return (long) (allocated - free.size()) * CHUNK_BYTES;
+      return (long) (slots.size() - free.size()) * CHUNK_BYTES;
     } finally {
       lock.unlock();
     }
@@ -135,7 +213,7 @@ public final class ChunkPool {
   public long allocatedBytes() {
     lock.lock();
     try {
-      return (long) allocated * CHUNK_BYTES;
+      return (long) slots.size() * CHUNK_BYTES;
     } finally {
       lock.unlock();
     }
@@ -147,13 +225,20 @@ public final class ChunkPool {
     List<ByteBuffer> taken = new ArrayList<>(count);
     while (taken.size() < count) {
       ByteBuffer chunk = free.poll();
-      if (chunk == null) {
-        chunk = Arena.ofAuto().allocate(CHUNK_BYTES, 4096).asByteBuffer();
-        allocated++;
-      }
-      taken.add(chunk);
+      Slot slot = chunk == null ? allocate(indexes.nextClearBit(0)) : slots.get(chunk);
+      Objects.requireNonNull(slot).holders = 1;
+      taken.add(slot.memory);
     }
     return taken;
+  }
+
+  @GuardedBy("lock")
+  private Slot allocate(int index) {
+    Slot slot = new Slot(index, journal.state().chunk(index));
+    slots.put(slot.memory, slot);
+    slotsByIndex.put(index, slot);
+    indexes.set(index);
+    return slot;
   }
 
   private void awaitFreed(int count) {
@@ -163,7 +248,7 @@ public final class ChunkPool {
     lock.lock();
     try {
       long left = WAIT_ROUND_NANOS;
-      while (left > 0 && free.size() + chunksMax - allocated < count) {
+      while (left > 0 && free.size() + chunksMax - slots.size() < count) {
         left = Scheduler.current().awaitNanos(freed, left);
       }
     } catch (InterruptedException e) {

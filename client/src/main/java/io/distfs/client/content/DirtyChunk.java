@@ -1,5 +1,6 @@
 package io.distfs.client.content;
 
+import io.distfs.client.journal.ReplayRecord;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,15 @@ final class DirtyChunk {
 
   /** Null unless the bytes are mapped pages that have to be merged. */
   @Nullable PageEdit edit;
+
+  /** Of its journal record; 0 without one. */
+  long position;
+
+  /** Of its memory, once it has a record. */
+  int index;
+
+  /** Null unless it is journaled as appended. */
+  ReplayRecord.@Nullable Append append;
 
   DirtyChunk(long base, ByteBuffer memory) {
     this.base = base;

@@ -1,5 +1,7 @@
 package io.distfs.client.content;
 
+import io.distfs.client.call.CompoundCall;
+import io.distfs.client.journal.ReplayRecord;
 import io.distfs.client.meta.MetaSession;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
@@ -42,6 +44,8 @@ final class DirtyContent {
 
   private final InodeId inode;
   private final ChunkPool pool;
+  private final CommittedContent committed;
+  private final ChunkRecords records;
   private final WriteBuffer buffer = new WriteBuffer();
   private final FlushQueue queue = new FlushQueue();
   private @Nullable MetaSession session;
@@ -53,9 +57,11 @@ final class DirtyContent {
   private boolean editing;
   private long shift;
 
-  DirtyContent(InodeId inode, ChunkPool pool) {
+  DirtyContent(InodeId inode, ChunkPool pool, CommittedContent committed) {
     this.inode = inode;
     this.pool = pool;
+    this.committed = committed;
+    this.records = new ChunkRecords(inode, pool);
   }
 
   /** What has left the buffer. */
@@ -101,6 +107,7 @@ final class DirtyContent {
       buffer.write(
           offset, source, spare, (chunk, range, pages) -> edit(chunk, range, pages, origin));
     }
+    journal(writing, offset, offset + length);
     for (long from = offset / BLOCK * BLOCK; from < offset + length; from += BLOCK) {
       if (buffer.covers(from, from + BLOCK)) {
         // What lies before it goes first: a crash leaves the beginning of a stream, without holes.
@@ -143,12 +150,39 @@ final class DirtyContent {
       batches.addAll(takeAll());
       sinceNanos = writing.nanos();
     }
-    buffer.write(buffer.bytes(), source, spare);
+    long from = buffer.bytes();
+    buffer.write(from, source, spare);
     place(size);
+    journal(writing, from, buffer.bytes());
     if (buffer.bytes() == BLOCK) {
       batches.addAll(takeAll());
     }
     return batches;
+  }
+
+  /** Records a write to this range of the buffer, before any of it leaves. */
+  private void journal(FileContent.Writing writing, long from, long to) {
+    if (pool.journal().isOn() && from < to) {
+      Attributes known = committed.attributes();
+      long size = Math.max(committed.size(), end());
+      records.written(
+          writing.session(),
+          new ReplayRecord.DirtyFile(
+              inode, known == null ? 0 : known.version(), size, mtime, ctime),
+          buffer.within(from, to),
+          appending
+              ? new ChunkRecords.Appended(
+                  buffer.within(0, to).getFirst(), shift, CompoundCall.request())
+              : null);
+    }
+  }
+
+  /** Removes the records of what was discarded or lost, and of a batch that has ended. */
+  void forgetRecords(@Nullable FlushBatch ended) {
+    records.recordCuts();
+    if (ended != null) {
+      pool.journal().remove(FlushBatch.positions(List.of(ended)));
+    }
   }
 
   private List<FlushBatch> begin(boolean append, boolean anew, FileContent.Writing writing) {
@@ -214,6 +248,7 @@ final class DirtyContent {
   void changed(Attributes.Times after, boolean setsMtime) {
     mtime = setsMtime ? after.mtime() : mtime;
     ctime = after.ctime();
+    pool.journal().setTimes(inode, mtime, ctime);
   }
 
   /**
@@ -277,6 +312,7 @@ final class DirtyContent {
   /** Drops bytes of the buffer from an offset on; how many. */
   long discardFrom(long offset) {
     long before = buffer.bytes();
+    records.cut(buffer.within(Math.max(0, offset - shift), Long.MAX_VALUE));
     pool.release(buffer.discardFrom(Math.max(0, offset - shift)));
 
     return before - buffer.bytes();
@@ -287,7 +323,7 @@ final class DirtyContent {
    * batches on their way fail by themselves.
    */
   long loseFrom(long offset, FsException reason) {
-    queue.loseFrom(offset, reason);
+    queue.loseFrom(offset, reason).forEach(records::abandon);
     return appending ? 0 : discardFrom(offset);
   }
 

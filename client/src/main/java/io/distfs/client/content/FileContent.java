@@ -1,6 +1,7 @@
 package io.distfs.client.content;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.distfs.client.journal.ChangeJournal;
 import io.distfs.client.loss.WriteErrors;
 import io.distfs.client.meta.MetaSession;
 import io.distfs.client.meta.MetadataClient;
@@ -35,8 +36,9 @@ import org.jspecify.annotations.Nullable;
 public final class FileContent {
   private final InodeId inode;
   private final WriteErrors errors;
+  private final ChangeJournal journal;
   private final ObjLongConsumer<FlushBatch> undeliverable;
-  private final LateReservations reservations = new LateReservations();
+  private final LateReservations reservations;
   private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
@@ -65,7 +67,9 @@ public final class FileContent {
     this.undeliverable = undeliverable;
     this.inode = inode;
     this.errors = errors;
-    this.dirty = new DirtyContent(inode, pool);
+    this.reservations = new LateReservations(inode, pool.journal());
+    this.dirty = new DirtyContent(inode, pool, committed);
+    this.journal = pool.journal();
   }
 
   /** The inode. */
@@ -414,13 +418,15 @@ public final class FileContent {
   public long discardFrom(long size) {
     lock.lock();
     try {
-      return dirty.discardFrom(size);
+      long bytes = dirty.discardFrom(size);
+      dirty.forgetRecords(null);
+      return bytes;
     } finally {
       lock.unlock();
     }
   }
 
-  /** A session is lost, and with it what it wrote and did not commit. */
+  /** A session is lost: what it wrote and did not commit is left to the replay, or lost too. */
   public void sessionLost() {
     lock.lock();
     try {
@@ -436,16 +442,20 @@ public final class FileContent {
     MetaSession writer = dirty.session();
     if (writer != null && !writer.alive()) {
       long size = size();
-      dirty.queue().all().forEach(batch -> surrender(batch, size));
-      long bytes = 0;
-      for (FlushBatch batch : dirty.detachAll()) {
-        bytes += batch.bytes();
-        surrender(batch, size);
-        batch.release();
-      }
-      if (bytes > 0) {
+      List<FlushBatch> leaving = dirty.queue().all();
+      List<FlushBatch> buffered = dirty.detachAll();
+      leaving.forEach(batch -> surrender(batch, size));
+      buffered.forEach(batch -> surrender(batch, size));
+      long bytes = buffered.stream().mapToLong(FlushBatch::bytes).sum();
+      if (writer.isReplayed() && (bytes > 0 || !leaving.isEmpty())) {
+        // Readers have to ask the servers now, which they do after the replay.
+        leaving.forEach(dirty.queue()::remove);
+        committed.forget();
+      } else if (bytes > 0) {
         errors.add(new FsException(Errno.EIO, "session " + writer.id() + " lost"), bytes);
+        journal.remove(FlushBatch.positions(buffered));
       }
+      buffered.forEach(FlushBatch::release);
     }
   }
 
@@ -454,12 +464,13 @@ public final class FileContent {
     FlushBatch.Outcome outcome = batch.outcome;
     if (!batch.surrendered && (outcome == null || outcome.failure() != null)) {
       batch.surrendered = true;
+      batch.isReplayed = batch.session().isReplayed();
       undeliverable.accept(batch, Math.max(size, batch.end()));
     }
   }
 
-  /** The turn of a batch ends: it is committed, or has failed. */
-  public void over(FlushBatch batch, @Nullable FsException failure) {
+  /** The turn of a batch ends: it is committed, or has failed. Returns whether it is lost. */
+  public boolean over(FlushBatch batch, @Nullable FsException failure) {
     lock.lock();
     try {
       if (failure != null) {
@@ -469,14 +480,20 @@ public final class FileContent {
       }
       dirty.queue().remove(batch);
       dirty.place(committed.size());
+      if (batch.isReplayed) {
+        return false;
+      }
       if (failure == null && !batch.isAppend()) {
         reservations.written(batch.ranges(), batch.written().time());
       } else if (failure != null && batch.isUnacknowledged) {
         long _ = loseBehind(batch, failure);
         errors.addRefusal(failure);
+        journal.retractRequest(inode);
       } else if (failure != null) {
         errors.add(failure, batch.bytes() + loseBehind(batch, failure));
       }
+      dirty.forgetRecords(batch.isQueued ? null : batch);
+      return failure != null;
     } finally {
       lock.unlock();
     }

@@ -61,6 +61,12 @@ public final class FlushBatch {
   /** Whether its bytes were handed over as undeliverable. Guarded by the file's lock. */
   boolean surrendered;
 
+  /** Whether its bytes are left to the replay of the journal. Guarded by the file's lock. */
+  boolean isReplayed;
+
+  /** See {@link #noteQueued}. */
+  volatile boolean isQueued;
+
   /** See {@link #noteUnacknowledged}. */
   volatile boolean isUnacknowledged;
 
@@ -123,6 +129,29 @@ public final class FlushBatch {
   /** Its writers get its failure themselves, so that is no loss. */
   public void noteUnacknowledged() {
     isUnacknowledged = true;
+  }
+
+  /** A change in the write-behind queue has its bytes, and answers for their journal records. */
+  public void noteQueued() {
+    isQueued = true;
+  }
+
+  /** Whether it was given up with a session whose changes are replayed. Under the file's lock. */
+  public boolean isReplayed() {
+    return isReplayed;
+  }
+
+  /** The journal positions of the chunks of these batches, in the order of their bytes. */
+  public static List<Long> positions(List<FlushBatch> batches) {
+    List<Long> positions = new ArrayList<>();
+    for (FlushBatch batch : batches) {
+      for (DirtyChunk chunk : batch.chunks) {
+        if (chunk.position != 0) {
+          positions.add(chunk.position);
+        }
+      }
+    }
+    return positions;
   }
 
   /** See {@link #noteLeased}. */

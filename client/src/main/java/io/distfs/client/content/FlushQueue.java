@@ -125,13 +125,16 @@ public final class FlushQueue {
   }
 
   /** Batches from an offset on that were not appended are given up; they fail by themselves. */
-  void loseFrom(long offset, FsException reason) {
+  List<FlushBatch> loseFrom(long offset, FsException reason) {
+    List<FlushBatch> lost = new ArrayList<>();
     for (FlushBatch batch : batches) {
       if (!batch.isAppend() && batch.ranges().getFirst().from() >= offset) {
         batch.stage = Stage.LOST;
         batch.lost = reason;
+        lost.add(batch);
       }
     }
+    return lost;
   }
 
   /**

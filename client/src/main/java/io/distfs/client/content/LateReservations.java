@@ -2,8 +2,11 @@ package io.distfs.client.content;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.call.Waiting;
+import io.distfs.client.journal.ChangeJournal;
+import io.distfs.client.journal.ReplayRecord;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.Timestamp;
+import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.runtime.Scheduler;
 import java.time.Duration;
@@ -30,6 +33,8 @@ public final class LateReservations {
    */
   private static final long GATHERING_MILLIS = 500;
 
+  private final InodeId inode;
+  private final ChangeJournal journal;
   private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
@@ -69,6 +74,11 @@ public final class LateReservations {
    * @param time of the last of them
    */
   public record Wish(int mode, Ranges.Range range, Timestamp time) {
+    /** Its first step. */
+    public Mutation.Allocate command(InodeId file) {
+      return new Mutation.Allocate(file, mode, range.from(), range.bytes(), 0, time);
+    }
+
     private boolean isFollowedBy(Wish next) {
       return mode == next.mode && range.to() == next.range.from();
     }
@@ -78,7 +88,12 @@ public final class LateReservations {
     }
   }
 
-  private record Pending(Wish wish, CompletableFuture<Void> over) {}
+  private record Pending(Wish wish, CompletableFuture<Void> over, long position) {}
+
+  LateReservations(InodeId inode, ChangeJournal journal) {
+    this.inode = inode;
+    this.journal = journal;
+  }
 
   /** Whether more can wait. */
   boolean hasRoom() {
@@ -101,18 +116,21 @@ public final class LateReservations {
   }
 
   /** Takes one; whether the caller has to have them sent, as nobody does. */
-  public boolean add(Wish wish) {
+  public boolean add(Wish wish, ChangeJournal.Author session) {
     CompletableFuture<Void> complete = null;
     lock.lock();
     try {
       Pending last = waiting.peekLast();
       if (last != null && last.wish.isFollowedBy(wish)) {
         waiting.removeLast();
-        waiting.addLast(new Pending(last.wish.with(wish), last.over));
+        waiting.addLast(new Pending(last.wish.with(wish), last.over, last.position));
       } else {
-        waiting.addLast(new Pending(wish, new CompletableFuture<>()));
+        waiting.addLast(new Pending(wish, new CompletableFuture<>(), journal.nextPosition()));
         complete = last == null ? null : gathered; // nothing more joins the one before
       }
+      Pending added = waiting.getLast();
+      journal.addReservation(
+          session, new ReplayRecord.Reservation(added.position, added.wish.command(inode)));
       if ((wish.mode & Mutation.Allocate.KEEP_SIZE) == 0) {
         end = Math.max(end, wish.range.to());
       }
@@ -177,6 +195,9 @@ public final class LateReservations {
     try {
       answered = sent;
       sent = null;
+      if (answered != null) {
+        journal.removeReservation(answered.position);
+      }
       ready = gathered;
       if (waiting.isEmpty()) {
         ready = null;

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
+import java.util.SequencedCollection;
 import java.util.TreeMap;
 
 /** Bytes written to a file and not on their way yet. Guarded by the lock of its file. */
@@ -120,6 +121,11 @@ final class WriteBuffer {
   boolean hasChunk(long from, long to) {
     Long first = chunks.ceilingKey(from / CHUNK * CHUNK);
     return first != null && first < to;
+  }
+
+  /** The chunks that lie in a range, in order. A view. */
+  SequencedCollection<DirtyChunk> within(long from, long to) {
+    return chunks.subMap(from / CHUNK * CHUNK, true, to, false).sequencedValues();
   }
 
   /** Whether bytes lie before the chunk that begins there. */

@@ -1,6 +1,7 @@
 package io.distfs.client.file;
 
 import io.distfs.client.behind.Pace;
+import io.distfs.client.content.FileContent;
 import io.distfs.client.content.FlushBatch;
 import io.distfs.client.trace.CallTrace;
 import io.distfs.shared.error.FsException;
@@ -109,6 +110,11 @@ final class BufferedFiles {
 
   long dirtyBytes() {
     return files.stream().mapToLong(file -> file.content().dirtyBytes()).sum();
+  }
+
+  /** See {@link FileContent#sessionLost}. */
+  void sessionLost() {
+    files.forEach(file -> file.content().sessionLost());
   }
 
   /** Begins to flush all of them. */

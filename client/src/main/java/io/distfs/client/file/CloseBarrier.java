@@ -189,6 +189,7 @@ public final class CloseBarrier {
 
   private void requireSaved(Closed closed) {
     await(closed);
+    metadata.replays().await();
     FsException failure = closed.failure();
     if (failure != null) {
       forget(closed);

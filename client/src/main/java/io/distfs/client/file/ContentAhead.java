@@ -43,12 +43,13 @@ final class ContentAhead {
    * @param blocks those that the segments name, which are on the servers
    */
   boolean write(
-      FileContent file, FlushBatch batch, List<Segment> segments, List<BlockInfo> blocks) {
-    return behind.atomically(() -> writeIfLeased(file, batch, segments, blocks));
+      FileContent file, List<FlushBatch> batches, List<Segment> segments, List<BlockInfo> blocks) {
+    return behind.atomically(() -> writeIfLeased(file, batches, segments, blocks));
   }
 
   private boolean writeIfLeased(
-      FileContent file, FlushBatch batch, List<Segment> segments, List<BlockInfo> blocks) {
+      FileContent file, List<FlushBatch> batches, List<Segment> segments, List<BlockInfo> blocks) {
+    FlushBatch batch = batches.getFirst();
     FileContent.Told told = file.lastTold();
     if (told == null
         || !behind.isOn()
@@ -61,11 +62,15 @@ final class ContentAhead {
     List<Segment> placed =
         batch.isAppend() ? WriteCommands.placed(segments, last.size()) : segments;
     return write(
-        file, batch, last, new Mutation.WriteData(file.inode(), placed, blocks, file.modifiedAt()));
+        file,
+        batches,
+        last,
+        new Mutation.WriteData(file.inode(), placed, blocks, file.modifiedAt()));
   }
 
   private boolean write(
-      FileContent file, FlushBatch batch, Attributes last, Mutation.WriteData write) {
+      FileContent file, List<FlushBatch> batches, Attributes last, Mutation.WriteData write) {
+    FlushBatch batch = batches.getFirst();
     long asked = parts.clock().nanos();
     Attributes believed = parts.attributes().known(file.inode());
     Attributes before = believed == null ? last : believed;
@@ -77,9 +82,12 @@ final class ContentAhead {
     Timestamp now = Timestamp.max(before.times().ctime(), file.writtenAt());
     Attributes after = NewContent.written(before, old, segments, write.mtime(), now);
     if (after.content().inlineBytes() > InlineSegment.BYTES_MAX
-        || !behind.add(new Foreseen(write, List.of(after), batch.written().sinceNanos()))) {
+        || !behind.add(
+            new Foreseen(write, List.of(after), batch.written().sinceNanos()),
+            FlushBatch.positions(batches))) {
       return false;
     }
+    batches.forEach(FlushBatch::noteQueued);
     if (batch.isAppend()) {
       file.flushing(queue -> queue.landed(batch, before.size()));
     }

@@ -6,6 +6,7 @@ import io.distfs.client.clock.Deadline;
 import io.distfs.client.content.LateReservations;
 import io.distfs.client.content.Ranges;
 import io.distfs.client.lease.WriteLeases;
+import io.distfs.client.meta.MetaSession;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.AttributeChange;
@@ -200,9 +201,10 @@ final class FileChanges {
           && file.content().takesReservations()
           && !parts.behind().leases().hasHint(LeasedKeepAlive.Hint.QUOTAS)
           && room.promises(file.inode(), new ByteRange(offset, length))) {
+        MetaSession session = parts.metadata().session();
         check.run();
         long errorsBefore = file.errors().now();
-        if (file.content().reservations().add(wish)) {
+        if (file.content().reservations().add(wish, session)) {
           parts.background().execute(() -> sendReservations(file, check));
         }
         file.written();
@@ -268,11 +270,9 @@ final class FileChanges {
    */
   private Result.Advanced allocate(
       InodeId inode, LateReservations.Wish wish, Function<Mutation, Result> send) {
-    Ranges.Range range = wish.range();
     Deadline deadline = null;
     while (true) {
-      Mutation step =
-          new Mutation.Allocate(inode, wish.mode(), range.from(), range.bytes(), 0, wish.time());
+      Mutation step = wish.command(inode);
       try {
         if (send.apply(step) instanceof Result.Advanced advanced && advanced.done() > 0) {
           return advanced;

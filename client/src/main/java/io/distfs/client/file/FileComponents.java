@@ -25,7 +25,7 @@ record FileComponents(
     Redelivery redelivery) {
 
   static FileComponents assemble(FileParts parts, Rescue rescue, MapSource prefetched) {
-    var pool = new ChunkPool(parts.settings().writeBufferBytes());
+    var pool = new ChunkPool(parts.settings().writeBufferBytes(), parts.metadata().changes());
     var space = new SpaceWait(parts.clock());
     var buffered = new BufferedFiles(parts);
     var throttle = new WriteThrottle(parts, pool, buffered);

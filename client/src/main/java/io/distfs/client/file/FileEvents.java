@@ -67,6 +67,7 @@ public final class FileEvents {
   /** The session is lost, and with it all uncommitted writes. */
   public void sessionLost() {
     open.all().forEach(file -> file.content().sessionLost());
+    buffered.sessionLost(); // a killed caller may leave a write in a file that is not open
   }
 
   /** A dirty change of these inodes is lost; their current or next opens report it. */
@@ -79,7 +80,8 @@ public final class FileEvents {
     }
   }
 
-  void lostFile(InodeId inode, FsException why) {
+  /** As {@link #lost} for one file, without the error of the whole mount. */
+  public void lostFile(InodeId inode, FsException why) {
     OpenInode file = open.acquire(inode);
     file.content().told(CommittedContent::forget);
     file.errors().add(why, 0);
@@ -95,12 +97,16 @@ public final class FileEvents {
   public boolean endRelocation(Foreseen change, boolean failed) {
     boolean isRelocation = relocator.ended(change.mutation());
     if (isRelocation && failed) {
-      InodeId inode = change.subject().inode();
-      open.acquire(inode).content().told(CommittedContent::forget);
-      parts.metadata().ownContents().forget(inode);
-      opens.letGo(inode);
+      forgetContent(change.subject().inode());
     }
     return isRelocation;
+  }
+
+  /** What was predicted of a file may not come true. */
+  public void forgetContent(InodeId inode) {
+    open.acquire(inode).content().told(CommittedContent::forget);
+    parts.metadata().ownContents().forget(inode);
+    opens.letGo(inode);
   }
 
   /** This client has removed a file, so an upload that finds no space waits for its deletion. */

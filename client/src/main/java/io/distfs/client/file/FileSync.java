@@ -56,6 +56,7 @@ public final class FileSync {
     LossWatch watch = parts.ledger().watchMount();
     FsException lost = buffered.empty(null);
     behind.commit();
+    parts.metadata().awaitLossHandled();
     parts.ledger().reportToSyncfs(watch, lost);
   }
 
@@ -81,6 +82,7 @@ public final class FileSync {
     if (coversAllFiles()) {
       emptyBuffers();
       behind.commit();
+      parts.metadata().replays().await();
     }
   }
 
@@ -93,11 +95,14 @@ public final class FileSync {
   public void syncClosed() {
     closed.await();
     behind.commit();
+    parts.metadata().replays().await();
   }
 
   /** Whether no change is buffered or queued. In this order, because data moves in it. */
   public boolean isClean() {
-    return open.all().stream().noneMatch(OpenInode::isBuffered) && behind.queuedBytes() == 0;
+    return open.all().stream().noneMatch(OpenInode::isBuffered)
+        && behind.queuedBytes() == 0
+        && parts.metadata().replays().isOpen();
   }
 
   /** Whether any write of this client may be buffered or lost. */
@@ -195,7 +200,12 @@ public final class FileSync {
    * @return by when the rest is to end: as long from now, or now where nothing was saved any more
    */
   public Deadline flushAll(Duration within) {
-    return new ClosingFlush(parts, open).run(within);
+    Deadline end = new ClosingFlush(parts, open).run(within);
+    if (parts.metadata().replays().isOpen()) {
+      return end;
+    }
+    boolean isReplayed = parts.metadata().replays().opensWithin(end.left());
+    return Deadline.in(parts.clock(), isReplayed ? within : Duration.ZERO);
   }
 
   /** Returns when no buffered data is overdue. ETIMEDOUT. */

@@ -1,8 +1,19 @@
 package io.distfs.client.file;
 
+import io.distfs.client.block.BlockFormat;
 import io.distfs.client.journal.InheritedState;
+import io.distfs.client.journal.ReplayRecord;
 import io.distfs.client.journal.StateRecord;
+import io.distfs.client.meta.MetaSession;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.BlockInfo;
+import io.distfs.shared.fs.ByteRange;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.transport.Payload;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Passes open files and their errors between processes. Asks no server. Not part of the supported
@@ -11,15 +22,45 @@ import io.distfs.shared.id.InodeId;
 public final class FileTransfer {
   private final FileComponents files;
   private final FileEvents events;
+  private final SettingsCache settings;
 
   FileTransfer(FileComponents files, FileEvents events) {
     this.files = files;
     this.events = events;
+    this.settings = new SettingsCache(files.parts());
   }
 
   /** Continues with a predecessor's errors, before any file is reopened. */
   public void inherit(InheritedState left) {
     files.parts().ledger().inherit(left);
+    left.all(ReplayRecord.Chunk.class).forEach(chunk -> files.pool().inherit(chunk.index()));
+  }
+
+  /** The written bytes of journaled chunks, in this order. Valid while their records exist. */
+  public ByteBuffer[] bytesOf(List<ReplayRecord.Chunk> chunks) {
+    List<ByteBuffer> views = new ArrayList<>();
+    for (ReplayRecord.Chunk chunk : chunks) {
+      ByteBuffer memory = files.pool().memoryOf(chunk.index());
+      for (ByteRange range : chunk.ranges()) {
+        views.add(memory.slice((int) (range.offset() - chunk.base()), (int) range.length()));
+      }
+    }
+    return views.toArray(ByteBuffer[]::new);
+  }
+
+  /** Stores bytes of a file as one block, in its format. Waits out any outage. */
+  public BlockInfo upload(MetaSession session, InodeId inode, long offset, ByteBuffer[] bytes) {
+    FileParts parts = files.parts();
+    while (true) {
+      try (Payload data = Payload.of(bytes)) {
+        BlockFormat format = BlockFormat.of(settings.of(inode));
+        return parts.blocks().write(session, data, parts.hint(inode, offset), format);
+      } catch (FsException e) {
+        if (e.errno() != Errno.ETIMEDOUT || !session.alive()) {
+          throw e;
+        }
+      }
+    }
   }
 
   /** Registers a predecessor's open, whether or not the file still has a name. */
@@ -61,6 +102,7 @@ public final class FileTransfer {
    */
   public boolean isSettled() {
     return files.relocator().isIdle()
+        && files.parts().metadata().replays().isOpen()
         && !files.parts().ledger().hasMarks()
         && files.closed().isSettled();
   }

@@ -289,7 +289,11 @@ final class OpenInode implements WriteBehind.Gathering {
   }
 
   private void giveUp(FlushBatch batch, long size) {
-    rescue.offer(content, batch, size, dirtyMark());
+    if (batch.isReplayed()) {
+      parts.ledger().markUntilReplayed(dirtyMark());
+    } else {
+      rescue.offer(content, batch, size, dirtyMark());
+    }
   }
 
   /**
@@ -458,6 +462,7 @@ final class OpenInode implements WriteBehind.Gathering {
 
   /** Throws if written bytes were lost since that point in {@link #errors}. */
   void requireNoLoss(long before) {
+    parts.metadata().replays().await();
     FsException lost = errors.newsSince(before).error();
     if (lost != null) {
       throw new FsException(lost.errno(), "written bytes of inode " + inode() + " are lost", lost);
@@ -534,13 +539,13 @@ final class OpenInode implements WriteBehind.Gathering {
 
   private void end(FlushBatch batch, @Nullable FsException failure) {
     try {
-      if (failure != null) {
-        rescue.failed(batch, failure);
-      }
+
       if (failure != null && isWithoutLeaseByRule(failure.errno()) && isAwaited(batch)) {
         batch.noteUnacknowledged();
       }
-      content.over(batch, failure);
+      if (content.over(batch, failure) && failure != null) {
+        rescue.failed(batch, failure);
+      }
       batch.release();
       buffered.forgetIfClean(this); // before an fsync returns: a crash after it reports no loss
 

@@ -44,6 +44,11 @@ final class SettingsCache {
     return entry.settings;
   }
 
+  /** As {@link #of(FileContent)} for a file that the servers know. Not cached. */
+  EffectiveSettings of(InodeId file) {
+    return fetch(file, file);
+  }
+
   /** Its directory stands in for a file that is too new to be committed, or has no name. */
   private static InodeId subject(FileContent file, long now) {
     FileContent.Origin origin = file.origin();

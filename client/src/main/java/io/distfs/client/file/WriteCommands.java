@@ -42,9 +42,16 @@ final class WriteCommands {
       FileContent file, List<FlushBatch> batches, List<Segment> segments, List<BlockInfo> blocks) {
     file.flushing(queue -> queue.sending(batches));
     FlushBatch batch = batches.getFirst();
+    // A batch that takes several commands stays in the journal, whole, until its end.
+    boolean isWhole =
+        segments.stream().mapToLong(Segment::length).sum()
+            == batches.stream().mapToLong(FlushBatch::bytes).sum();
     try {
-      if (batch.isConditional() || !writeBehind(file, batches, segments, blocks)) {
-        parts.behind().waitFor(List.of(file.inode()), () -> send(file, batch, segments, blocks));
+      if (batch.isConditional() || !isWhole || !writeBehind(file, batches, segments, blocks)) {
+        List<Long> chunks = isWhole ? FlushBatch.positions(batches) : List.of();
+        parts
+            .behind()
+            .waitFor(List.of(file.inode()), () -> send(file, batch, segments, blocks, chunks));
       }
     } catch (FsException e) {
       if (MetadataClient.isRefusal(e)) {
@@ -57,7 +64,7 @@ final class WriteCommands {
   private boolean writeBehind(
       FileContent file, List<FlushBatch> batches, List<Segment> segments, List<BlockInfo> blocks) {
     batches.forEach(batch -> retain(batch, blocks)); // first: the change may end at once
-    if (!ahead.write(file, batches.getFirst(), segments, blocks)) {
+    if (!ahead.write(file, batches, segments, blocks)) {
       retained.release(blocks);
       return false;
     }
@@ -81,7 +88,7 @@ final class WriteCommands {
   /** As {@link #write} of a few bytes, if that takes no wait; else nothing happens. */
   boolean writeAtOnce(FileContent file, FlushBatch batch) {
     file.flushing(queue -> queue.sending(List.of(batch)));
-    boolean isDone = ahead.write(file, batch, batch.inlineSegments(), List.of());
+    boolean isDone = ahead.write(file, List.of(batch), batch.inlineSegments(), List.of());
     if (!isDone) {
       file.flushing(queue -> queue.refused(List.of(batch)));
     }
@@ -89,14 +96,18 @@ final class WriteCommands {
   }
 
   private void send(
-      FileContent file, FlushBatch batch, List<Segment> segments, List<BlockInfo> blocks) {
+      FileContent file,
+      FlushBatch batch,
+      List<Segment> segments,
+      List<BlockInfo> blocks,
+      List<Long> chunks) {
     Mutation write =
         batch.isAppend()
             ? new Mutation.AppendData(file.inode(), segments, blocks, file.modifiedAt())
             : new Mutation.WriteData(
                 file.inode(), segments, blocks, file.modifiedAt(), batch.replacedBy(segments));
     long asked = parts.clock().nanos();
-    switch (await(file, batch, write)) {
+    switch (await(file, batch, write, chunks)) {
       case Result.Changed changed -> put(file, changed.attributes(), segments, blocks, asked);
       case Result.Appended appended -> {
         file.flushing(queue -> queue.landed(batch, appended.offset()));
@@ -126,13 +137,17 @@ final class WriteCommands {
 
   /** Carries out a command for a batch. */
   Result await(FileContent file, FlushBatch batch, Mutation command) {
+    return await(file, batch, command, List.of());
+  }
+
+  private Result await(FileContent file, FlushBatch batch, Mutation command, List<Long> chunks) {
     if (parts.behind().isFollowed(file.inode())) {
       // The servers are about to have attributes of a predicted version, without the held changes.
       parts.attributes().invalidate(file.inode());
     }
     String what = "write to " + file.inode();
     return batch.isPatient()
-        ? parts.metadata().awaitPatiently(batch.session().submitPatiently(command), what)
+        ? parts.metadata().awaitPatiently(batch.session().submitPatiently(command, chunks), what)
         : parts.metadata().await(batch.session().submit(command), what);
   }
 

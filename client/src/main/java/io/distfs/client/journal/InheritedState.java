@@ -20,6 +20,11 @@ public record InheritedState(long incarnation, List<StateRecord> records) {
     return incarnation << NUMBER_BITS;
   }
 
+  /** Whether a number is one at which a successor has skipped those of its predecessors. */
+  public static boolean isFirstNumber(long number) {
+    return Long.numberOfTrailingZeros(number) >= NUMBER_BITS;
+  }
+
   /** Those of one type. */
   public <T extends StateRecord> List<T> all(Class<T> type) {
     return records.stream().filter(type::isInstance).map(type::cast).toList();

@@ -10,7 +10,24 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** One fact in a {@link StateJournal}. Immutable. See docs/internals/take-over.md. */
-public sealed interface StateRecord {
+public sealed interface StateRecord
+    permits ReplayRecord,
+        StateRecord.Session,
+        StateRecord.FileHandle,
+        StateRecord.DirectoryHandle,
+        StateRecord.LockOwner,
+        StateRecord.LostLocks,
+        StateRecord.Delegation,
+        StateRecord.Dirty,
+        StateRecord.Errors,
+        StateRecord.ErrorCursor,
+        StateRecord.LossCursor,
+        StateRecord.Fence,
+        StateRecord.UnsavedLine,
+        StateRecord.SnapshotHash,
+        StateRecord.DirectoryNode,
+        StateRecord.Request,
+        StateRecord.Remembered {
   /** Identifies a record across its versions. */
   record Key(Class<? extends StateRecord> type, long first, long second) {
     // The generated methods go through method handles, which are slow until they are compiled.

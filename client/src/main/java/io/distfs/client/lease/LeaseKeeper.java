@@ -198,7 +198,8 @@ public final class LeaseKeeper {
     }
     HostPort leader = metadata.leader();
     // A late command of a dead predecessor would change what is cached, without a recall.
-    if (session == null || leader == null || session.isResuming()) {
+    // So would a replay, and a response to a recall would give away the leases that it relies on.
+    if (session == null || leader == null || session.isResuming() || !metadata.replays().isOpen()) {
       return;
     }
     if (!metadata.keepAlives().isAwaited(session, leader) && isDue(leader)) {

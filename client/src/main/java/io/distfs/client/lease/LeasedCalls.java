@@ -244,7 +244,7 @@ public final class LeasedCalls implements MetaCalls {
   }
 
   private static Outcome undressed(Mutation sent, Outcome outcome) {
-    return outcome.result() instanceof Result.Parts parts && !(sent instanceof Mutation.Together)
+    return outcome.result() instanceof Result.Parts parts && Mutation.Together.takes(sent)
         ? parts.outcomes().getFirst()
         : outcome;
   }

@@ -9,6 +9,8 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.InodeId;
 import java.util.Collection;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -22,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * data refused while the file is open    yes           -           -     if unreported
  * data refused after close               yes          yes          -         yes
  * queued change rejected                 yes          yes         yes        yes
- * session ended                          yes          yes         yes        yes
- * daemon died with a dirty mark          yes          yes         yes        yes
+ * session ended, not redone              yes          yes         yes        yes
+ * daemon died, not replayed              yes          yes         yes        yes
  *
  * call that reports it
  * write                                 once (1)       -          once        -
@@ -57,6 +59,7 @@ public final class LossLedger {
   private final Unsaved unsaved;
   private final DirtyMarks marks;
   private final FailedCloses failedCloses;
+  private final Queue<InodeId> replayed = new ConcurrentLinkedQueue<>();
 
   public LossLedger(StateJournal journal) {
     this.journal = journal;
@@ -97,7 +100,20 @@ public final class LossLedger {
     marks.release(inode);
   }
 
-  /** Whether a crash would lose acknowledged changes. */
+  /** As {@link #mark}, for changes that are left to a replay. Ends with {@link #endReplay}. */
+  public void markUntilReplayed(StateRecord.Dirty dirty) {
+    marks.acquire(dirty);
+    replayed.add(dirty.inode());
+  }
+
+  /** All changes that were left to a replay are committed, or their loss is recorded. */
+  public void endReplay() {
+    for (InodeId inode = replayed.poll(); inode != null; inode = replayed.poll()) {
+      marks.release(inode);
+    }
+  }
+
+  /** Whether acknowledged changes may not be committed. */
   public boolean hasMarks() {
     return !marks.isEmpty();
   }

@@ -16,6 +16,16 @@ public interface DirtyChange {
     return Footprint.of(part().mutation()).inodes();
   }
 
+  /** Of its journal entry. */
+  long position();
+
+  /**
+   * It has joined the queue, and cannot be sent before this returns.
+   *
+   * @param followsBarriers false if it precedes the barrier of its file, should there be one
+   */
+  void journal(boolean followsBarriers);
+
   /** About how long that is. */
   int bytes();
 

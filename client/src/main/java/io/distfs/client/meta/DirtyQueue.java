@@ -25,6 +25,10 @@ public final class DirtyQueue {
     this.inodes = inodes;
   }
 
+  public MetaSession session() {
+    return session;
+  }
+
   /** Takes a change, and sends nothing; false if the session is over or a barrier refuses it. */
   public boolean add(DirtyChange change) {
     return pipeline.addAhead(() -> change) != null;

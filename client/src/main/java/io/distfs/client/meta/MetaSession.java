@@ -1,11 +1,15 @@
 package io.distfs.client.meta;
 
+import io.distfs.client.call.CompoundCall;
 import io.distfs.client.call.InTheWayException;
 import io.distfs.client.call.MetaCalls;
 import io.distfs.client.call.ServerCalls;
 import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.clock.Deadline;
+import io.distfs.client.journal.ChangeJournal;
+import io.distfs.client.journal.ChangeJournal.Cargo;
+import io.distfs.client.meta.MutationPipeline.Wish;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -20,6 +24,7 @@ import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Result;
 import io.distfs.shared.transport.NotLeaderException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.UUID;
@@ -42,11 +47,15 @@ import org.slf4j.LoggerFactory;
  * was outstanding then ends with EIO, outcome unknown, and what certainly has not happened with the
  * outcome {@link Result.SessionGone}.
  */
-public final class MetaSession {
+public final class MetaSession implements ChangeJournal.Author {
   private static final Logger LOG = LoggerFactory.getLogger(MetaSession.class);
   private static final Duration ATTEMPT_LIMIT = Duration.ofSeconds(5);
   private static final Duration LEADER_ROUND = Duration.ofSeconds(2);
   private static final int BACKOFF_MILLIS_MAX = 500;
+
+  /** About four seconds. A fence of an inherited session does not lift before it is resumed. */
+  private static final int DEFERRALS_MAX = 12;
+
   private static final int INODES_PER_GRANT = 16_384;
   private static final int BLOCKS_PER_GRANT = 1024;
 
@@ -58,6 +67,7 @@ public final class MetaSession {
   private final Executor background;
   private final OwnContents contents;
   private final Doubts doubts;
+  private final ChangeJournal journal;
   private final Consumer<MetaSession> onGone;
   private final MutationPipeline pipeline;
   private final DirtyQueue dirty;
@@ -65,13 +75,21 @@ public final class MetaSession {
   private final BlockGrants blocks = new BlockGrants(new IdGrants(BLOCKS_PER_GRANT / 2));
   private final AtomicInteger sendRounds = new AtomicInteger();
   private final AtomicInteger failuresInRow = new AtomicInteger();
-  private final AtomicReference<@Nullable FsException> ended = new AtomicReference<>();
+  private final AtomicInteger deferralsInRow = new AtomicInteger();
+  private final AtomicReference<@Nullable End> ended = new AtomicReference<>();
   private final AtomicInteger lockedFiles = new AtomicInteger();
   private final AtomicBoolean madeUnnamed = new AtomicBoolean();
   private volatile boolean leased;
   private volatile boolean inherited;
   private volatile @Nullable UUID nonce;
   private volatile boolean resuming;
+
+  /** Whether journaled changes reference blocks of a predecessor's grants. */
+  private volatile boolean needsOldGrants;
+
+  private volatile CompletableFuture<Void> settled = CompletableFuture.completedFuture(null);
+
+  private record End(FsException failure, boolean isReplayed) {}
 
   /** Known with the first grant of block IDs, which the servers refuse to a read-only key. */
   final CompletableFuture<Boolean> readOnly = new CompletableFuture<>();
@@ -89,7 +107,8 @@ public final class MetaSession {
     this.contents = parts.contents();
     this.doubts = parts.doubts();
     this.onGone = onGone;
-    this.pipeline = new MutationPipeline(clock, parts.calls().uplink().demand());
+    this.journal = parts.journal();
+    this.pipeline = new MutationPipeline(clock, parts.calls().uplink().demand(), journal, this);
     this.dirty = new DirtyQueue(this, pipeline, inodes);
   }
 
@@ -106,7 +125,8 @@ public final class MetaSession {
       Duration deadline,
       Executor background,
       OwnContents contents,
-      Doubts doubts) {}
+      Doubts doubts,
+      ChangeJournal journal) {}
 
   /** Hears of mutations that may have been carried out though their callers were told otherwise. */
   @FunctionalInterface
@@ -120,31 +140,43 @@ public final class MetaSession {
   }
 
   /** Its number. */
+  @Override
   public SessionId id() {
     return id;
   }
 
   /** Whether it can still be used. */
+  @Override
   public boolean alive() {
     return ended.get() == null;
+  }
+
+  /** Internal: whether it has ended, and has left its uncommitted changes to a replay. */
+  public boolean isReplayed() {
+    End end = ended.get();
+    return end != null && end.isReplayed;
   }
 
   /** One more file is locked in it: what is done under a lock must not outlive the session. */
   public void noteLocks() {
     lockedFiles.incrementAndGet();
+    journalLocks();
   }
 
   /** A file counted by {@link #noteLocks} has no locks any more. */
   public void noteLocksReleased() {
     lockedFiles.decrementAndGet();
+    journalLocks();
   }
 
-  /**
-   * Whether a change that it has not carried out may be made in the next one: not if it may rely on
-   * a lock, or on changes before it that are lost.
-   */
-  boolean isReplaceable() {
-    return lockedFiles.get() == 0 && dirty.count() == 0;
+  private void journalLocks() {
+    if (alive()) {
+      journal.noteLocks(id, this::hasLocks);
+    }
+  }
+
+  boolean hasLocks() {
+    return lockedFiles.get() > 0;
   }
 
   /**
@@ -163,7 +195,11 @@ public final class MetaSession {
    * @param awaitsDecision whether it times out only while it is unsent
    */
   CompletableFuture<Outcome> submit(Mutation mutation, boolean awaitsDecision) {
-    return send(pipeline.addLike(mutation, () -> mutation, timeout(awaitsDecision)));
+    return send(pipeline.addLike(mutation, ofCall(() -> mutation, awaitsDecision)));
+  }
+
+  private Wish ofCall(Supplier<@Nullable Mutation> make, boolean awaitsDecision) {
+    return new Wish(make, timeout(awaitsDecision), new Cargo(CompoundCall.request(), List.of()));
   }
 
   private Timeout timeout(boolean onlyIfUnsent) {
@@ -172,22 +208,26 @@ public final class MetaSession {
 
   /** As {@link #submit} without a deadline: it ends with its outcome, or with the session. */
   public CompletableFuture<Outcome> submitPatiently(Mutation mutation) {
-    return send(
-        pipeline.addLike(
-            mutation,
-            () -> mutation,
-            Timeout.at(clock.runningNanos() + MutationPipeline.NEVER_NANOS)));
+    return submitPatiently(mutation, List.of());
+  }
+
+  /**
+   * Internal: as {@link #submitPatiently(Mutation)}, for the journal entries at these positions.
+   */
+  public CompletableFuture<Outcome> submitPatiently(Mutation mutation, List<Long> positions) {
+    var wish = new Wish(() -> mutation, pipeline.never(), new Cargo(0, positions));
+    return send(pipeline.addLike(mutation, wish));
   }
 
   /** As {@link #submit} for a mutation made up when it is numbered, briefly: under a lock. */
   public CompletableFuture<Outcome> submitNumbered(Supplier<@Nullable Mutation> make) {
-    return send(make, timeout(false));
+    return send(pipeline.add(make, timeout(false)));
   }
 
   /** As {@link #submit(Mutation, boolean)} for one that makes an inode, whose id it is given. */
   CompletableFuture<Outcome> submitMake(Function<InodeId, Mutation> make, boolean awaitsDecision) {
     refillInodes();
-    return send(
+    Supplier<@Nullable Mutation> withId =
         () -> {
           OptionalLong inode = inodes.take();
           if (inode.isEmpty()) {
@@ -195,8 +235,8 @@ public final class MetaSession {
             return null;
           }
           return make.apply(new InodeId(inode.getAsLong()));
-        },
-        timeout(awaitsDecision));
+        };
+    return send(pipeline.add(ofCall(withId, awaitsDecision)));
   }
 
   /**
@@ -226,6 +266,7 @@ public final class MetaSession {
   }
 
   /** Internal: what it was opened with. Unlike its ID, it is unique across clusters. */
+  @Override
   public UUID nonce() {
     return Objects.requireNonNull(nonce);
   }
@@ -246,12 +287,30 @@ public final class MetaSession {
     pipeline.startAt(firstSequence);
   }
 
+  /** Sends a predecessor's open commands again, from the first number on. */
+  void resend(List<Mutation> commands) {
+    needsOldGrants = true;
+    settled =
+        CompletableFuture.allOf(pipeline.inherit(commands).toArray(CompletableFuture<?>[]::new))
+            .handle((_, _) -> null);
+    sendAll();
+  }
+
+  /** Internal: ends when all that {@link #resend} has sent has its outcome, or the session ends. */
+  public CompletableFuture<Void> settled() {
+    return settled;
+  }
+
   /**
-   * Sends the first command of an inherited session.
+   * Fences the predecessor of an inherited session, and releases its write leases.
    *
    * @param isOptional whether the numbers have no gap, so that the session outlives a refusal
    */
   void resume(UUID nonce, boolean isOptional) {
+    if (needsOldGrants) {
+      needsOldGrants = false;
+      blocks.giveUp(1, clock.nanos()); // the predecessor may have stored blocks that are unused
+    }
     var _ =
         submitPatiently(new Mutation.ResumeSession(nonce))
             .whenComplete(
@@ -325,9 +384,9 @@ public final class MetaSession {
       if (readOnly.getNow(false)) {
         throw new FsException(Errno.EROFS, "no block ids: this machine's key is read-only");
       }
-      FsException reason = ended.get();
-      if (reason != null) {
-        throw new FsException(reason.errno(), "session " + id + " ended", reason);
+      End over = ended.get();
+      if (over != null) {
+        throw new FsException(over.failure.errno(), "session " + id + " ended", over.failure);
       }
       if (end.passed()) {
         throw new FsException(Errno.ETIMEDOUT, "no block ids granted in time");
@@ -394,9 +453,9 @@ public final class MetaSession {
   }
 
   /** The session is over; whether it was not before. */
-  boolean end(String reason) {
+  boolean end(String reason, boolean isReplayed) {
     FsException failure = new FsException(Errno.EIO, "session " + id + " ended: " + reason);
-    boolean wasAlive = ended.compareAndSet(null, failure);
+    boolean wasAlive = ended.compareAndSet(null, new End(failure, isReplayed));
     for (PendingMutation entry : pipeline.end(failure)) {
 
       if (entry.impossible) {
@@ -410,10 +469,6 @@ public final class MetaSession {
     return wasAlive;
   }
 
-  private CompletableFuture<Outcome> send(Supplier<@Nullable Mutation> supplier, Timeout timeout) {
-    return send(pipeline.add(supplier, timeout));
-  }
-
   private CompletableFuture<Outcome> send(PendingMutation entry) {
     sendAll();
     return entry.outcome;
@@ -421,7 +476,7 @@ public final class MetaSession {
 
   /** It has changed nothing, and its number is used up: again under the next one, when it may. */
   private void sendAnew(PendingMutation entry, CompletableFuture<Void> when) {
-    if (!pipeline.resolve(entry)) {
+    if (!pipeline.resolve(entry, MutationPipeline.NOT_APPLIED)) {
       return;
     }
     CompletableFuture<Outcome> _ =
@@ -432,7 +487,9 @@ public final class MetaSession {
                         Errno.ETIMEDOUT,
                         "not applied: other mounts have not released their leases");
                   }
-                  return send(pipeline.addLike(entry.mutation, entry.make, entry.timeout));
+                  return send(
+                      pipeline.addLike(
+                          entry.mutation, new Wish(entry.make, entry.timeout, entry.cargo)));
                 },
                 background)
             .whenComplete((outcome, thrown) -> end(entry, outcome, thrown));
@@ -466,6 +523,9 @@ public final class MetaSession {
   /** A grant overtakes held changes, so it must leave their ids open. */
   private long closeBlocksBelow() {
     long unused = blocks.closeBelow(); // first: an id is retired after its change is queued
+    if (needsOldGrants) {
+      return 0;
+    }
     if (inherited && unused == 0) {
       return Long.MAX_VALUE; // all open grants are the predecessors'
     }
@@ -577,18 +637,28 @@ public final class MetaSession {
             "the servers expect mutation {} of session {}, which is resolved", late.expected(), id);
         onGone.accept(this);
       }
-      case Result.OutOfOrder _ -> recover(sending.generation());
+      case Result.OutOfOrder(long expected) -> {
+        boolean isDeferred = resuming && expected == sending.entry().sequence;
+        if (isDeferred && deferralsInRow.incrementAndGet() > DEFERRALS_MAX) {
+          LOG.warn("session {} cannot be resumed: other clients have gone on without it", id);
+          onGone.accept(this);
+        } else {
+          recover(sending.generation());
+        }
+      }
       case Result.SessionGone _ -> {
         pipeline.unknownSession(sending.entry());
         onGone.accept(this);
       }
       default -> {
         failuresInRow.set(0);
+        deferralsInRow.set(0);
         if (sending.mutation() instanceof Mutation.MakeUnnamed) {
           madeUnnamed.set(true);
         }
         contents.carriedOut(sending.mutation(), outcome.result());
-        if (pipeline.resolve(sending.entry()) && !sending.entry().outcome.complete(outcome)) {
+        if (pipeline.resolve(sending.entry(), outcome)
+            && !sending.entry().outcome.complete(outcome)) {
           doubts.about(sending.mutation(), false); // past its deadline, and known only now
         }
         sendAll(); // pieces may have waited for its place, or for a number

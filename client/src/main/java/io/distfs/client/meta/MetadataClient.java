@@ -9,6 +9,7 @@ import io.distfs.client.call.ServerCalls;
 import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.clock.Deadline;
+import io.distfs.client.journal.ChangeJournal;
 import io.distfs.client.journal.StateJournal;
 import io.distfs.client.trace.CallTrace;
 import io.distfs.client.uplink.Uplink;
@@ -82,6 +83,9 @@ public final class MetadataClient implements AutoCloseable {
   /** How often a call that waits beyond its deadline checks whether it is to go on. */
   private static final Duration OVERDUE_ROUND = Duration.ofMillis(200);
 
+  /** How soon a replay that waits for the servers notices that the client is closed. */
+  private static final Duration REPLAY_ROUND = Duration.ofSeconds(5);
+
   private static final int TICK_MILLIS = 50;
 
   private final Questions questions;
@@ -103,6 +107,7 @@ public final class MetadataClient implements AutoCloseable {
   private final OwnContents contents = new OwnContents();
   private final SliceBlocks slices = new SliceBlocks();
   private final Owner owner;
+  private final ChangeJournal changes;
 
   /**
    * Who connects, where to, and how long an operation may take.
@@ -127,6 +132,14 @@ public final class MetadataClient implements AutoCloseable {
      * and when it is known or can happen no more. In the background, in no order.
      */
     default void doubted(Mutation mutation) {}
+
+    /** Internal: sends or rescues what the {@link ChangeJournal} holds. Blocks. */
+    default void replay() {}
+
+    /** Internal: whether the last replay has lost nothing. */
+    default boolean hasReplayedAll() {
+      return false;
+    }
 
     /** Internal: where the client records what a successor needs. */
     default StateJournal journal() {
@@ -158,15 +171,29 @@ public final class MetadataClient implements AutoCloseable {
     this.timer = Scheduler.current().newTimer(ThreadKind.DAEMON, "distfs-client-timer");
     this.orphans = new OrphanReporter(owner, this::queryPatiently, clock, background);
     this.owner = owner;
+    this.changes = new ChangeJournal(owner.journal());
     this.keeper =
         new SessionKeeper(
             new MetaSession.SessionParts(
-                calls, asked, leaders, clock, deadline, background, contents, this::doubted),
+                calls,
+                asked,
+                leaders,
+                clock,
+                deadline,
+                background,
+                contents,
+                this::doubted,
+                changes),
             ByteString.of(settings.clientName()),
             new SessionKeeper.Listener() {
               @Override
               public void lost(MetaSession session) {
                 owner.sessionLost(session);
+              }
+
+              @Override
+              public void replay() {
+                owner.replay();
               }
 
               @Override
@@ -181,8 +208,7 @@ public final class MetadataClient implements AutoCloseable {
                   background.execute(leaders::refresh);
                 }
               }
-            },
-            owner.journal());
+            });
   }
 
   /**
@@ -294,6 +320,41 @@ public final class MetadataClient implements AutoCloseable {
     return owner.journal();
   }
 
+  /** Internal. */
+  public ChangeJournal changes() {
+    return changes;
+  }
+
+  /** Internal. */
+  public ReplayGate replays() {
+    return keeper.replays();
+  }
+
+  /** Internal: the live session, opened if need be. Waits out any outage, but not for a replay. */
+  public MetaSession sessionForReplay() {
+    return patiently(keeper::sessionForReplay);
+  }
+
+  /** Internal: the leader's feature level. Waits out any outage. */
+  public int askLevel() {
+    return patiently(leaders::askLevel);
+  }
+
+  private <T> T patiently(Function<Deadline, T> attempt) {
+    while (true) {
+      try {
+        return attempt.apply(Deadline.in(clock, REPLAY_ROUND));
+      } catch (FsException e) {
+        if (closing || leaders.isReplaced() || !Retry.isWorthwhile(e.errno())) {
+          throw e;
+        }
+      } catch (NotLeaderException e) {
+        LOG.debug("the leader has changed", e);
+      }
+      Waiting.pause(OVERDUE_ROUND);
+    }
+  }
+
   private void startTicking() {
     onTick(_ -> keeper.tick());
     onTick(_ -> orphans.tick(keeper.ifAlive()));
@@ -354,7 +415,7 @@ public final class MetadataClient implements AutoCloseable {
   /** The live session; opened if need be, but not in an outage. */
   public MetaSession session() {
     MetaSession alive = keeper.ifAlive();
-    if (alive != null) {
+    if (alive != null && replays().isOpen()) {
       return alive;
     }
     requireServers();
@@ -371,9 +432,10 @@ public final class MetadataClient implements AutoCloseable {
     return keeper.ifOpenAndAlive();
   }
 
-  /** Returns when the owner has handled every session that has been lost. ETIMEDOUT. */
+  /** Returns when the owner has handled every lost session, and replayed the journal. ETIMEDOUT. */
   public void awaitLossHandled() {
     keeper.awaitLossHandled();
+    replays().await();
   }
 
   /** The leader last heard of, or null. */
@@ -437,7 +499,7 @@ public final class MetadataClient implements AutoCloseable {
 
   /** The answer to a question; in an outage at once an error. Errnos of the server are thrown. */
   public Answer query(Query query) {
-    return request(() -> queryPatiently(query));
+    return request(() -> replays().query(() -> queryPatiently(query)));
   }
 
   /** Fails at once in an outage, unless it is the rest of a {@link CompoundCall}. */
@@ -550,18 +612,30 @@ public final class MetadataClient implements AutoCloseable {
       try {
         submitted = submit.apply(session);
       } catch (FsException e) {
-        if (session.alive() || !session.isReplaceable() || end.passed()) {
+        if (session.alive() || !isReplaceable(session) || end.passed()) {
           throw e;
         }
         continue;
       }
       Outcome outcome = decision(submitted, end.leftAtMost(deadline), what);
       if (!(outcome.result() instanceof Result.SessionGone)
-          || !session.isReplaceable()
+          || !isReplaceable(session)
           || end.passed()) {
         return result(outcome, what);
       }
     }
+  }
+
+  /**
+   * Whether a change that a session has not carried out may be made in the next one: not if it may
+   * rely on a lock, or on changes before it that are lost.
+   */
+  private boolean isReplaceable(MetaSession ended) {
+    if (ended.isReplayed()) {
+      replays().await();
+    }
+    return !ended.hasLocks()
+        && (ended.dirty().count() == 0 || (ended.isReplayed() && owner.hasReplayedAll()));
   }
 
   /**

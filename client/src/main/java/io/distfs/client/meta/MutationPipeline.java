@@ -4,6 +4,9 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.call.BeforeWait;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.clock.Deadline;
+import io.distfs.client.journal.ChangeJournal;
+import io.distfs.client.journal.ChangeJournal.Cargo;
+import io.distfs.client.journal.ReplayRecord;
 import io.distfs.client.trace.CallTrace;
 import io.distfs.client.uplink.UploadDemand;
 import io.distfs.shared.error.Errno;
@@ -13,6 +16,7 @@ import io.distfs.shared.inspect.WaitReason;
 import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.Outcome;
 import io.distfs.shared.runtime.Scheduler;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,6 +46,9 @@ final class MutationPipeline {
   /** Says nothing new and changes nothing. */
   private static final Mutation FILLER = new Mutation.ReportHeld(0, List.of());
 
+  /** Stands for the outcome of a command that has changed nothing. */
+  static final Outcome NOT_APPLIED = Outcome.refused(Errno.EAGAIN);
+
   private static final long WAIT_ROUND_NANOS = 100_000_000L;
 
   /** The time that is given to what has no deadline. */
@@ -51,6 +58,8 @@ final class MutationPipeline {
   private final Condition changed = lock.newCondition();
   private final ClientClock clock;
   private final UploadDemand demand;
+  private final ChangeJournal journal;
+  private final ChangeJournal.Author session;
 
   @GuardedBy("lock")
   private final TreeMap<Long, PendingMutation> open = new TreeMap<>();
@@ -83,7 +92,10 @@ final class MutationPipeline {
   @GuardedBy("lock")
   private @Nullable FsException ended;
 
-  MutationPipeline(ClientClock clock, UploadDemand demand) {
+  MutationPipeline(
+      ClientClock clock, UploadDemand demand, ChangeJournal journal, ChangeJournal.Author session) {
+    this.journal = journal;
+    this.session = session;
     this.demand = demand;
     this.clock = clock;
   }
@@ -100,30 +112,32 @@ final class MutationPipeline {
    * @throws FsException ETIMEDOUT if there was no room in time; what the session ended with
    */
   PendingMutation add(Supplier<@Nullable Mutation> supplier, Timeout end) {
-    return add(supplier, end, true);
+    return add(new Wish(supplier, end, Cargo.NONE), true, _ -> false);
   }
 
-  /**
-   * As {@link #add(Supplier, Timeout)}; what changes no file need not wait behind what is dirty.
-   */
-  PendingMutation add(Supplier<@Nullable Mutation> supplier, Timeout end, boolean isInOrder) {
-    return add(supplier, end, isInOrder, _ -> !isInOrder);
+  /** The arguments of {@link #add(Supplier, Timeout)}, and what the command is journaled with. */
+  record Wish(Supplier<@Nullable Mutation> supplier, Timeout end, Cargo cargo) {}
+
+  /** As {@link #add(Supplier, Timeout)}. */
+  PendingMutation add(Wish wish) {
+    return add(wish, true, _ -> false);
   }
 
   /** As {@link #add(Supplier, Timeout)}, at the position that suits a mutation like this one. */
-  PendingMutation addLike(Mutation like, Supplier<@Nullable Mutation> supplier, Timeout end) {
+  PendingMutation addLike(Mutation like, Wish wish) {
     Footprint footprint = Footprint.of(like);
-    if (!footprint.kind().isOrdered()) {
-      return add(supplier, end, false);
+    if (!footprint
+        .kind()
+        .isOrdered()) { // it changes no file, so it need not wait behind what is dirty
+      return add(wish, false, _ -> true);
     }
     // An upload may need ids, or a synchronous change of its file, before its barrier can lift.
     return switch (like) {
       case Mutation.GrantBlocks _, Mutation.GrantInodes _, Mutation.CloseSession _ ->
-          add(supplier, end, true, _ -> true);
+          add(wish, true, _ -> true);
       default ->
           add(
-              supplier,
-              end,
+              wish,
               true,
               file ->
                   footprint.inodes().equals(List.of(file))
@@ -152,13 +166,8 @@ final class MutationPipeline {
     }
   }
 
-  private PendingMutation add(
-      Supplier<@Nullable Mutation> supplier,
-      Timeout end,
-      boolean isInOrder,
-      Predicate<InodeId> precedesBarrierOf) {
-    Supplier<PendingMutation> numbering =
-        () -> addInTurn(supplier, end, isInOrder, precedesBarrierOf);
+  private PendingMutation add(Wish wish, boolean isInOrder, Predicate<InodeId> precedesBarrierOf) {
+    Supplier<PendingMutation> numbering = () -> addInTurn(wish, isInOrder, precedesBarrierOf);
     return isHeld(precedesBarrierOf) ? demand.during(numbering) : numbering.get();
   }
 
@@ -173,10 +182,7 @@ final class MutationPipeline {
   }
 
   private PendingMutation addInTurn(
-      Supplier<@Nullable Mutation> supplier,
-      Timeout end,
-      boolean isInOrder,
-      Predicate<InodeId> precedesBarrierOf) {
+      Wish wish, boolean isInOrder, Predicate<InodeId> precedesBarrierOf) {
     lock.lock();
     try {
       while (true) {
@@ -187,14 +193,11 @@ final class MutationPipeline {
         if (isInOrder && !isHeld) {
           numberAhead();
         }
-        Mutation mutation = !isHeld && hasRoom() ? supplier.get() : null;
+        Mutation mutation = !isHeld && hasRoom() ? wish.supplier.get() : null;
         if (mutation != null) {
-          PendingMutation entry = new PendingMutation(nextSequence, supplier, mutation, end);
-          open.put(nextSequence, entry);
-          nextSequence++;
-          return entry;
+          return number(mutation, wish);
         }
-        if (end.hasPassed(clock.runningNanos())) {
+        if (wish.end.hasPassed(clock.runningNanos())) {
           throw new FsException(
               Errno.ETIMEDOUT,
               isHeld
@@ -267,6 +270,7 @@ final class MutationPipeline {
         return false;
       }
       ahead.barriers().raise(file);
+      journal.raiseBarrier(file);
       return true;
     } finally {
       lock.unlock();
@@ -279,6 +283,9 @@ final class MutationPipeline {
     try {
       if (ended == null) {
         ahead.barriers().lift(file);
+        if (!ahead.barriers().has(file)) {
+          journal.liftBarrier(file);
+        }
         signal();
       }
     } finally {
@@ -309,12 +316,47 @@ final class MutationPipeline {
   private void number(PartQueue.Piece piece) {
     Mutation mutation = piece.mutation();
     PendingMutation entry =
-        new PendingMutation(
-            nextSequence, () -> mutation, mutation, Timeout.at(clock.runningNanos() + NEVER_NANOS));
+        number(mutation, new Wish(() -> mutation, never(), new Cargo(0, piece.positions())));
     entry.piece = piece;
     var _ = entry.outcome.whenComplete((outcome, _) -> piece.ended(outcome));
-    open.put(nextSequence, entry);
-    nextSequence++;
+  }
+
+  @GuardedBy("lock")
+  private PendingMutation number(Mutation mutation, Wish wish) {
+    PendingMutation entry = new PendingMutation(nextSequence++, wish.supplier, mutation, wish.end);
+    entry.cargo = wish.cargo;
+    open.put(entry.sequence, entry);
+    if (ended == null && !frozen) {
+      journalNumbers();
+      journal.addCommand(session, entry.sequence, mutation, wish.cargo);
+    }
+    return entry;
+  }
+
+  @GuardedBy("lock")
+  private void journalNumbers() {
+    journal.setNumbers(new ReplayRecord.Numbers(session.id(), lowestOpen(), nextSequence));
+  }
+
+  /** For what has no deadline. */
+  Timeout never() {
+    return Timeout.at(clock.runningNanos() + NEVER_NANOS);
+  }
+
+  /** Takes a predecessor's open commands, which the journal has already, before any is added. */
+  List<CompletableFuture<Outcome>> inherit(List<Mutation> commands) {
+    lock.lock();
+    try {
+      for (Mutation command : commands) {
+        PendingMutation entry =
+            new PendingMutation(nextSequence++, () -> command, command, never());
+        entry.attempts = 1;
+        open.put(entry.sequence, entry);
+      }
+      return open.values().stream().map(entry -> entry.outcome).toList();
+    } finally {
+      lock.unlock();
+    }
   }
 
   /** Has all that was changed ahead leave with the next round of sending; ends when it is over. */
@@ -404,18 +446,24 @@ final class MutationPipeline {
     lock.lock();
     try {
       frozen = false;
+      if (ended == null) {
+        journalNumbers();
+      }
     } finally {
       lock.unlock();
     }
   }
 
   /**
-   * If it overtook the resumption, the servers' response would look as if they had lost changes.
+   * A resumption is sent alone. The servers refuse it while earlier commands are open, and their
+   * response to one that overtook it would look as if they had lost changes.
    */
   @GuardedBy("lock")
-  private boolean followsResumption(long sequence) {
+  private boolean awaitsResumption(PendingMutation entry) {
     PendingMutation first = open.firstEntry().getValue();
-    return first.sequence < sequence && first.mutation instanceof Mutation.ResumeSession;
+    return first.sequence < entry.sequence
+        && (first.mutation instanceof Mutation.ResumeSession
+            || entry.mutation instanceof Mutation.ResumeSession);
   }
 
   /** The next one to send, or null if all are sent or sending is halted. */
@@ -429,7 +477,7 @@ final class MutationPipeline {
         number(ahead.take()); // no sooner: what is not in order passes those without a number
       }
       Map.Entry<Long, PendingMutation> next = open.ceilingEntry(nextToSend);
-      if (next == null || followsResumption(next.getKey())) {
+      if (next == null || awaitsResumption(next.getValue())) {
         return null;
       }
       PendingMutation entry = next.getValue();
@@ -458,10 +506,13 @@ final class MutationPipeline {
    * Takes a resolved one out. The caller completes its future, unless this is false: it was
    * resolved before, or given up.
    */
-  boolean resolve(PendingMutation entry) {
+  boolean resolve(PendingMutation entry, Outcome outcome) {
     lock.lock();
     try {
       boolean was = open.remove(entry.sequence, entry);
+      if (was) { // under the lock: the next command tells the servers to forget the outcome
+        journal.settle(session.id(), entry.sequence, outcome);
+      }
       if (was && entry.piece != null) {
         ahead.remove(entry.piece);
       }
@@ -509,10 +560,19 @@ final class MutationPipeline {
     lock.lock();
     try {
       boolean was = entry.mutation.equals(FILLER);
-      entry.mutation = FILLER;
+      replaceByFiller(entry);
       return !was;
     } finally {
       lock.unlock();
+    }
+  }
+
+  /** The filler's outcome must not be taken for that of the original. */
+  @GuardedBy("lock")
+  private void replaceByFiller(PendingMutation entry) {
+    entry.mutation = FILLER;
+    if (ended == null) {
+      journal.settle(session.id(), entry.sequence, NOT_APPLIED);
     }
   }
 
@@ -532,7 +592,7 @@ final class MutationPipeline {
             && !(entry.timeout.onlyIfUnsent() && entry.attempts > 0)) {
           late.add(new Late(entry, entry.attempts > 0));
           if (entry.attempts == 0) {
-            entry.mutation = FILLER;
+            replaceByFiller(entry);
             entry.givenUp = true;
           }
         }

@@ -79,6 +79,10 @@ final class PartQueue {
           parts.stream().map(each -> each.change.part()).toList(), true, List.of());
     }
 
+    List<Long> positions() {
+      return parts.stream().map(each -> each.change.position()).toList();
+    }
+
     /** Tells each what became of it; null if that will never be known. Not under the lock. */
     void ended(@Nullable Outcome whole) {
       List<Outcome> outcomes =
@@ -98,11 +102,13 @@ final class PartQueue {
 
   /** False as for {@link QueueBarriers#add}. */
   boolean add(DirtyChange change) {
-    if (barriers.firstFile() != null && followsContent(change.part().mutation())) {
+    boolean follows = barriers.firstFile() != null && followsContent(change.part().mutation());
+    if (follows) {
       barriers.append(new Pending(change), change.inodes());
     } else if (!barriers.add(new Pending(change), change.inodes())) {
       return false;
     }
+    change.journal(follows);
     count++;
     bytes += change.bytes();
     return true;

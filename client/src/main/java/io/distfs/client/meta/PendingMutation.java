@@ -1,5 +1,6 @@
 package io.distfs.client.meta;
 
+import io.distfs.client.journal.ChangeJournal;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import java.util.concurrent.CompletableFuture;
@@ -14,6 +15,9 @@ final class PendingMutation {
 
   /** Makes what it was at first, for another number. */
   final Supplier<@Nullable Mutation> make;
+
+  /** What it is journaled with, also under another number. */
+  ChangeJournal.Cargo cargo = ChangeJournal.Cargo.NONE;
 
   /** Where its callers were told long ago that it is done. */
   PartQueue.@Nullable Piece piece;

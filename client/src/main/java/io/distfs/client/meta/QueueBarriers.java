@@ -57,6 +57,10 @@ final class QueueBarriers<T> {
     }
   }
 
+  boolean has(InodeId file) {
+    return positionOf(file) < barriers.size();
+  }
+
   /** Releases everything. */
   void liftAll() {
     while (!barriers.isEmpty()) {

@@ -5,6 +5,9 @@ import io.distfs.client.call.ServerCalls;
 import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.clock.Deadline;
+import io.distfs.client.journal.Backlog;
+import io.distfs.client.journal.InheritedState;
+import io.distfs.client.journal.ReplayRecord;
 import io.distfs.client.journal.StateJournal;
 import io.distfs.client.journal.StateRecord;
 import io.distfs.shared.cluster.HostPort;
@@ -24,6 +27,7 @@ import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,6 +63,7 @@ final class SessionKeeper {
   private final Listener listener;
   private final StateJournal journal;
   private final KeepAliveSender sender;
+  private final ReplayGate replays;
   private final ReentrantLock opening = Scheduler.current().newLock();
 
   /**
@@ -120,6 +125,9 @@ final class SessionKeeper {
     /** A session is lost, and with it whatever was not committed. The next one waits for this. */
     void lost(MetaSession session);
 
+    /** Sends or rescues what the journal holds. Blocks, unlike the others. */
+    default void replay() {}
+
     /** The server's answer to a keep-alive. */
     void heard(MetaSession session, KeepAlive.Reply reply);
 
@@ -127,12 +135,9 @@ final class SessionKeeper {
     long orphanPosition(MetaSession session);
   }
 
-  SessionKeeper(
-      MetaSession.SessionParts parts,
-      ByteString clientName,
-      Listener listener,
-      StateJournal journal) {
-    this.journal = journal;
+  SessionKeeper(MetaSession.SessionParts parts, ByteString clientName, Listener listener) {
+    this.journal = parts.journal().state();
+    this.replays = new ReplayGate(parts.clock(), parts.deadline());
     this.parts = parts;
     this.calls = parts.calls();
     this.leaders = parts.leaders();
@@ -140,6 +145,10 @@ final class SessionKeeper {
     this.clientName = clientName;
     this.listener = listener;
     this.sender = new KeepAliveSender(parts, listener::orphanPosition, this::renewed);
+  }
+
+  ReplayGate replays() {
+    return replays;
   }
 
   KeepAliveSender sender() {
@@ -164,6 +173,17 @@ final class SessionKeeper {
    * and the others do not wait for it longer than for the session.
    */
   MetaSession session(Deadline deadline) {
+    while (true) {
+      replays.await();
+      MetaSession session = sessionForReplay(deadline);
+      if (replays.isOpen()) { // else the last session has ended meanwhile
+        return session;
+      }
+    }
+  }
+
+  /** As {@link #session(Deadline)}, without waiting for a replay. */
+  MetaSession sessionForReplay(Deadline deadline) {
     MetaSession alive = ifAlive();
     if (alive != null) {
       return alive;
@@ -288,14 +308,18 @@ final class SessionKeeper {
       LOG.warn(
           "session {} not closed, the server will expire it: {}", session.id(), e.getMessage());
     }
-    if (session.end("closed")) {
+    if (session.end("closed", false)) {
       session.lossHandled.complete(null);
     }
   }
 
   private void lose(MetaSession session, String reason) {
+    boolean isReplayed = parts.journal().isOn();
+    if (isReplayed) { // first: the end wakes calls that wait for its changes
+      replays.close();
+    }
     // Before there is another: what was written under this one is not for that.
-    boolean wasAlive = session.end(reason);
+    boolean wasAlive = session.end(reason, isReplayed);
     lock.lock();
     try {
       if (current == session) {
@@ -308,16 +332,29 @@ final class SessionKeeper {
     }
     if (wasAlive) {
       LOG.error("session {} is lost: {}", session.id(), reason);
-      parts
-          .background()
-          .execute(
-              () -> {
-                try {
-                  listener.lost(session);
-                } finally {
-                  session.lossHandled.complete(null);
-                }
-              });
+      parts.background().execute(() -> handleLoss(session));
+    } else if (isReplayed) {
+      replays.open();
+    }
+  }
+
+  private void handleLoss(MetaSession session) {
+    try {
+      listener.lost(session);
+    } finally {
+      session.lossHandled.complete(null);
+      if (session.isReplayed()) {
+        replay(() -> {});
+      }
+    }
+  }
+
+  private void replay(Runnable afterwards) {
+    try {
+      listener.replay();
+      afterwards.run();
+    } finally {
+      replays.open();
     }
   }
 
@@ -329,7 +366,7 @@ final class SessionKeeper {
     try {
       Deadline end = Deadline.in(clock, ATTEMPT_LIMIT);
       HostPort _ = soughtOnce(end);
-      MetaSession _ = session(end);
+      MetaSession _ = sessionForReplay(end);
     } catch (FsException e) {
       LOG.debug("no session in place of the lost one yet: {}", e.getMessage());
     }
@@ -389,20 +426,56 @@ final class SessionKeeper {
    */
   void inherit(StateRecord.Session left, long firstNumber) {
     MetaSession session = install(left, clock.nanos());
-    session.inherit(left.nextSequence() != 0 ? left.nextSequence() : firstNumber);
+    ReplayRecord.Numbers open = parts.journal().backlog().openNumbers(left.id());
+    long first = open != null ? open.lowestOpen() : firstNumber;
+    session.inherit(left.nextSequence() != 0 ? left.nextSequence() : first);
     if (left.mayHaveLeases()) {
       session.noteLeases();
     }
   }
 
-  /** Begins to speak for the inherited session, if there is one. Does not block. */
+  /** Begins to speak for the inherited session, if there is one, and to replay. Does not block. */
   void resume() {
     MetaSession session = ifAlive();
     StateRecord.Session left = session == null ? null : record(session, 0);
-    if (session != null && left != null) {
+    Backlog backlog = parts.journal().backlog();
+    if (!backlog.isEmpty()) {
+      replays.close();
+    }
+    Runnable afterwards =
+        session == null || left == null ? () -> {} : resume(session, left, backlog);
+    if (!backlog.isEmpty()) {
+      parts.background().execute(() -> replay(afterwards));
+    }
+  }
+
+  /**
+   * Returns the rest, for after the replay: that needs the write leases which a resumption ends.
+   */
+  private Runnable resume(MetaSession session, StateRecord.Session left, Backlog backlog) {
+    ReplayRecord.Numbers open = left.nextSequence() == 0 ? backlog.openNumbers(left.id()) : null;
+    if (open == null) {
       session.resume(left.nonce(), left.nextSequence() != 0);
       session.prefetchIds();
+      return () -> {};
     }
+    session.resend(
+        LongStream.range(open.lowestOpen(), open.next())
+            .mapToObj(
+                sequence ->
+                    InheritedState.isFirstNumber(sequence)
+                        ? new Mutation.ResumeSession(left.nonce())
+                        : backlog.commandFor(left.id(), sequence))
+            .toList());
+    return () -> {
+      try {
+        session.resume(left.nonce(), false);
+        session.prefetchIds();
+      } catch (FsException e) {
+        LOG.debug("session {} is not resumed: {}", left.id(), e.getMessage());
+        session.abandon();
+      }
+    };
   }
 
   /**

@@ -4,7 +4,9 @@ import io.distfs.client.access.AccessTimes;
 import io.distfs.client.behind.Foreseen;
 import io.distfs.client.behind.WriteBehind;
 import io.distfs.client.file.FileServices;
+import io.distfs.client.journal.StateRecord;
 import io.distfs.client.meta.MetadataClient;
+import io.distfs.client.rescue.Rescue;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
@@ -84,6 +86,43 @@ public final class DirtyOutcomes {
         unlinked(one, outcome.result());
       }
     }
+  }
+
+  /** See {@link WriteBehind.Owner#leftToReplay}. The change stays marked until that has ended. */
+  public void leftToReplay(Foreseen change) {
+    boolean _ = files.events().endRelocation(change, true);
+    cache.invalidateLost(change);
+    for (Attributes one : change.after()) {
+      files.ledger().markUntilReplayed(markOf(one));
+      if (one.type() == FileType.REGULAR) {
+        files.events().forgetContent(one.inode());
+      }
+    }
+    unmark(change);
+    if (change.mutation() instanceof Mutation.WriteData write) {
+      files.rescue().blocks().release(write.blocks()); // the journal holds their memory too
+    }
+  }
+
+  /** Reports what a replay could not send, as one loss. The blocks of the changes are retained. */
+  public void report(List<Foreseen> changes, List<Rescue.Unsent> contents) {
+    lock.lock();
+    try {
+      for (Foreseen change : changes) {
+        change.after().forEach(one -> files.ledger().mark(markOf(one)));
+        lose(change);
+      }
+      for (Rescue.Unsent content : contents) {
+        files.rescue().add(content, new StateRecord.Dirty(content.inode(), true, null));
+      }
+      report();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private static StateRecord.Dirty markOf(Attributes changed) {
+    return new StateRecord.Dirty(changed.inode(), changed.type() == FileType.REGULAR, null);
   }
 
   private void unlinked(Attributes orphan, Result result) {

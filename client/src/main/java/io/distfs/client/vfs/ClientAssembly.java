@@ -32,6 +32,7 @@ import io.distfs.client.namespace.MetadataCache;
 import io.distfs.client.namespace.NamespaceParts;
 import io.distfs.client.namespace.Prefetcher;
 import io.distfs.client.namespace.Resolver;
+import io.distfs.client.replay.Replay;
 import io.distfs.client.rescue.Rescue;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.HostPort;
@@ -137,7 +138,7 @@ final class ClientAssembly {
                 settings.name(),
                 background,
                 behind.ledger(),
-                metadata::query),
+                metadata::queryPatiently),
             prefetcher);
     prefetcher.skip(files.io()::isMapped);
     AccessTimes access =
@@ -165,6 +166,7 @@ final class ClientAssembly {
     late.frontEnd.openFiles = files.opens()::inUse;
     late.frontEnd.isOpen = files.opens()::isInUse;
     OpenFolders folders = new OpenFolders(behind.ledger());
+    Replay replay = new Replay(metadata, files, outcomes);
     late.wired =
         new Wired(
             cache,
@@ -173,7 +175,8 @@ final class ClientAssembly {
             locks,
             new SqliteLocks(locks, files, metadata),
             invalidations,
-            outcomes);
+            outcomes,
+            replay);
     LeaseKeeper keeper =
         new LeaseKeeper(
             new LeaseKeeper.Parts(
@@ -197,6 +200,7 @@ final class ClientAssembly {
     Runnable onClosed =
         () -> {
           files.events().sessionLost();
+          boolean _ = metadata.replays().opensWithin(deadline); // it ends with a rescue now
           outcomes.report();
           files.rescue().awaitSaved();
           disconnect.run();
@@ -243,7 +247,8 @@ final class ClientAssembly {
       Locks locks,
       SqliteLocks sqlite,
       InvalidationQueue invalidations,
-      DirtyOutcomes outcomes) {}
+      DirtyOutcomes outcomes,
+      Replay replay) {}
 
   /** Routes callbacks to parts that are built after their callers, but before connecting. */
   private static final class Late implements MetadataClient.Owner, WriteBehind.Owner {
@@ -270,6 +275,21 @@ final class ClientAssembly {
       wired().locks.sessionLost(session);
       wired().sqlite.failOpenLogs(wired().cache::entriesByInode);
       wired().outcomes.report();
+    }
+
+    @Override
+    public void replay() {
+      wired().replay.run();
+    }
+
+    @Override
+    public boolean hasReplayedAll() {
+      return wired().replay.hasSentAll();
+    }
+
+    @Override
+    public void leftToReplay(Foreseen change) {
+      wired().outcomes.leftToReplay(change);
     }
 
     /** Asked about what has lost its last name: from now on no open relies on what was believed. */

@@ -5,10 +5,13 @@ import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.clock.Deadline;
 import io.distfs.client.file.FileTransfer;
+import io.distfs.client.journal.Backlog;
 import io.distfs.client.journal.InheritedState;
+import io.distfs.client.journal.ReplayRecord;
 import io.distfs.client.journal.StateJournal;
 import io.distfs.client.journal.StateRecord;
 import io.distfs.client.lease.LeaseKeeper;
+import io.distfs.client.loss.LossLedger;
 import io.distfs.client.meta.MetaSession;
 import io.distfs.client.meta.MetadataClient;
 import io.distfs.shared.cluster.HostPort;
@@ -55,6 +58,7 @@ public final class ResumableClient {
   private final FileTransfer files;
   private final LeaseKeeper leases;
   private final DistfsClient.Monitored monitored;
+  private volatile boolean knowsAppliedRequests = true;
 
   /** A predecessor's handles, by the kernel's numbers, and its records that belong to none. */
   public record Reopened(
@@ -192,6 +196,8 @@ public final class ResumableClient {
    * still go on. ENFILE.
    */
   public Reopened inherit(InheritedState left) {
+    metadata.changes().inherit(left);
+    knowsAppliedRequests = left.isQuiesced() || metadata.changes().backlog().isComplete();
     metadata.transfer().inherit(left);
     files.inherit(left);
     Reopener reopener = parts.vfs().reopener(left);
@@ -209,16 +215,17 @@ public final class ResumableClient {
   /** Takes the predecessor's place, once that can no longer act. Waits for no server. */
   public void resume(Reopened state) {
     state.unclaimed.forEach(metadata.journal()::remove);
-    List<StateRecord.Dirty> lost = state.left.all(StateRecord.Dirty.class);
+    List<StateRecord.Dirty> marks = state.left.all(StateRecord.Dirty.class);
     MetaSession session = metadata.sessionIfAlive();
     if (session != null) { // before the marks are cleared
       parts
           .files()
           .rescue()
           .inherit(
-              session, lost.stream().map(StateRecord.Dirty::inode).collect(Collectors.toSet()));
+              session, marks.stream().map(StateRecord.Dirty::inode).collect(Collectors.toSet()));
     }
-    lost.forEach(files::lose);
+    metadata.changes().resume();
+    List<StateRecord.Dirty> lost = resolve(marks, state.left);
     state
         .left
         .all(StateRecord.Remembered.class)
@@ -233,6 +240,49 @@ public final class ResumableClient {
         .background()
         .execute(
             () -> lost.stream().limit(LOGGED_PATHS_MAX).forEach(dirty -> logPath(dirty.inode())));
+  }
+
+  /** Leaves the marks to the replay, and returns those that have become losses instead. */
+  private List<StateRecord.Dirty> resolve(List<StateRecord.Dirty> marks, InheritedState left) {
+    Backlog backlog = metadata.changes().backlog();
+    // The predecessor may have died between the error of a lost write and its fence.
+    Set<InodeId> failed =
+        left.all(StateRecord.Errors.class).stream()
+            .filter(errors -> !errors.isReported())
+            .map(StateRecord.Errors::inode)
+            .collect(Collectors.toSet());
+    Map<Boolean, List<StateRecord.Dirty>> byLoss =
+        marks.stream()
+            .collect(
+                Collectors.partitioningBy(
+                    mark -> !backlog.isComplete() || failed.contains(mark.inode())));
+    List<StateRecord.Dirty> lost = byLoss.getOrDefault(true, List.of());
+    lost.forEach(files::lose);
+    LossLedger ledger = parts.files().ledger();
+    byLoss.getOrDefault(false, List.of()).forEach(ledger::markUntilReplayed);
+    if (backlog.isEmpty()) {
+      ledger.endReplay();
+    }
+    return lost;
+  }
+
+  /** False if the predecessor has left no complete journal, as a daemon of 0.4.0 does. */
+  public boolean knowsAppliedRequests() {
+    return knowsAppliedRequests;
+  }
+
+  /**
+   * What a request that a dead daemon had read has changed; null if it can be executed again. Waits
+   * for the replay. ETIMEDOUT.
+   */
+  public ReplayRecord.@Nullable Applied applied(long request) {
+    metadata.replays().await();
+    return metadata.changes().requests().find(request);
+  }
+
+  /** The kernel has the response to a request. Cheap. */
+  public void answered(long request) {
+    metadata.changes().requests().answered(request);
   }
 
   private void logPath(InodeId inode) {
@@ -311,7 +361,8 @@ public final class ResumableClient {
       if (session != null && parts.files().ledger().hasMarks()) {
         LOG.warn("giving up session {}: {}", session.id(), e.detail());
         session.abandon();
-        metadata.awaitLossHandled();
+      }
+      if (!metadata.replays().isOpen()) {
         parts.vfs().close(Duration.ZERO);
       }
     }

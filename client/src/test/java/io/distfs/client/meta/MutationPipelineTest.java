@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.distfs.client.clock.ClientClock;
+import io.distfs.client.journal.ChangeJournal;
+import io.distfs.client.journal.StateJournal;
 import io.distfs.client.uplink.UploadDemand;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -13,6 +15,7 @@ import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Mutation;
@@ -20,6 +23,7 @@ import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Result;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -30,7 +34,14 @@ class MutationPipelineTest {
 
   private final ClientClock clock = ClientClock.system();
   private final UploadDemand demand = new UploadDemand();
-  private final MutationPipeline pipeline = new MutationPipeline(clock, demand);
+  private final MutationPipeline pipeline =
+      new MutationPipeline(
+          clock,
+          demand,
+          new ChangeJournal(StateJournal.NONE),
+          new Session(new SessionId(1), new UUID(0, 1), true));
+
+  private record Session(SessionId id, UUID nonce, boolean alive) implements ChangeJournal.Author {}
 
   private PendingMutation add() {
     return pipeline.add(() -> new Mutation.GrantInodes(1), Timeout.at(clock.nanos() + WAIT_NANOS));
@@ -41,20 +52,28 @@ class MutationPipelineTest {
   void numbersStayNearTheLowestOpenOne() {
     PendingMutation slow = add();
     for (int i = 1; i < Command.OPEN_MAX; i++) {
-      assertThat(pipeline.resolve(add())).isTrue();
+      assertThat(pipeline.resolve(add(), Outcome.of(new Result.None()))).isTrue();
     }
 
     assertThatExceptionOfType(FsException.class)
         .isThrownBy(this::add)
         .matches(e -> e.errno() == Errno.ETIMEDOUT);
 
-    assertThat(pipeline.resolve(slow)).isTrue();
+    assertThat(pipeline.resolve(slow, Outcome.of(new Result.None()))).isTrue();
     assertThat(add().sequence).isEqualTo(1 + Command.OPEN_MAX);
   }
 
   private record Change(
       Mutation.Together.Part part, int bytes, long sinceNanos, CompletableFuture<Outcome> outcome)
       implements DirtyChange {
+    @Override
+    public long position() {
+      return 0;
+    }
+
+    @Override
+    public void journal(boolean followsBarriers) {}
+
     @Override
     public void ended(Outcome told) {
       outcome.complete(told);
@@ -89,12 +108,10 @@ class MutationPipelineTest {
     List<PendingMutation> underWay = Stream.generate(() -> next().entry()).limit(4).toList();
     assertThat(pipeline.next()).isNull();
 
-    PendingMutation claim =
-        pipeline.add(
-            () -> new Mutation.Claim(List.of()), Timeout.at(clock.nanos() + WAIT_NANOS), false);
+    PendingMutation claim = submit(new Mutation.Claim(List.of()));
     assertThat(next().entry()).isSameAs(claim);
     assertThat(add().sequence).as("behind the other two").isEqualTo(claim.sequence + 3);
-    assertThat(pipeline.resolve(underWay.getFirst())).isTrue();
+    assertThat(pipeline.resolve(underWay.getFirst(), Outcome.of(new Result.None()))).isTrue();
     assertThat(next().entry().sequence).isEqualTo(claim.sequence + 1);
   }
 
@@ -105,7 +122,7 @@ class MutationPipelineTest {
     PendingMutation sent = next().entry();
     assertThat(pipeline.hasRoomAhead(MutationPipeline.NEVER_NANOS)).isTrue();
     assertThat(pipeline.hasRoomAhead(0)).isFalse();
-    assertThat(pipeline.resolve(sent)).isTrue();
+    assertThat(pipeline.resolve(sent, Outcome.of(new Result.None()))).isTrue();
     assertThat(pipeline.hasRoomAhead(0)).isTrue();
   }
 
@@ -117,7 +134,7 @@ class MutationPipelineTest {
     var _ = pipeline.pushAhead(null);
     List<MutationPipeline.Sending> sent = List.of(next(), next(), next(), next());
     assertThat(pipeline.next()).isNull();
-    assertThat(pipeline.resolve(sent.getFirst().entry())).isTrue();
+    assertThat(pipeline.resolve(sent.getFirst().entry(), Outcome.of(new Result.None()))).isTrue();
     assertThat(next().entry().sequence).isEqualTo(5);
   }
 
@@ -156,7 +173,10 @@ class MutationPipelineTest {
   }
 
   private PendingMutation submit(Mutation mutation) {
-    return pipeline.addLike(mutation, () -> mutation, Timeout.at(clock.nanos() + WAIT_NANOS));
+    return pipeline.addLike(
+        mutation,
+        new MutationPipeline.Wish(
+            () -> mutation, Timeout.at(clock.nanos() + WAIT_NANOS), ChangeJournal.Cargo.NONE));
   }
 
   private void raise(long inode) {

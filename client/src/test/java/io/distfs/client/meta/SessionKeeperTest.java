@@ -13,6 +13,7 @@ import io.distfs.client.fake.FakeClock;
 import io.distfs.client.fake.FakeCluster;
 import io.distfs.client.fake.HoldsNothing;
 import io.distfs.client.fake.HurriedClock;
+import io.distfs.client.journal.ChangeJournal;
 import io.distfs.client.journal.StateJournal;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -84,7 +85,7 @@ class SessionKeeperTest {
     Thread.UncaughtExceptionHandler before = Thread.getDefaultUncaughtExceptionHandler();
     Thread.setDefaultUncaughtExceptionHandler((_, thrown) -> uncaught.add(thrown));
     try {
-      assertThat(session.end("during a renewal")).isTrue();
+      assertThat(session.end("during a renewal", false)).isTrue();
       clock.advance(Duration.ofSeconds(6));
 
       session.renewBlockGrant();
@@ -152,9 +153,17 @@ class SessionKeeperTest {
         new LeaderFinder(cluster, cluster.addresses(), new Outage(still, DEADLINE));
     var parts =
         new MetaSession.SessionParts(
-            cluster, cluster, leaders, still, DEADLINE, _ -> {}, new OwnContents(), (_, _) -> {});
+            cluster,
+            cluster,
+            leaders,
+            still,
+            DEADLINE,
+            _ -> {},
+            new OwnContents(),
+            (_, _) -> {},
+            new ChangeJournal(StateJournal.NONE));
     Renewals renewals = new Renewals();
-    SessionKeeper keeper = new SessionKeeper(parts, ByteString.EMPTY, renewals, StateJournal.NONE);
+    SessionKeeper keeper = new SessionKeeper(parts, ByteString.EMPTY, renewals);
     MetaSession _ = keeper.session();
     await().until(() -> renewals.count.get() == 1);
 

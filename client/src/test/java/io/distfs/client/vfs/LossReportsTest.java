@@ -30,7 +30,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -53,9 +52,11 @@ class LossReportsTest {
       REFUSED_WHILE_OPEN   ENOSPC  ENOSPC  ENOSPC*  -            -                -       listed
       REFUSED_AFTER_CLOSE  ENOSPC  ENOSPC  ENOSPC*  EIO          EIO              EIO     listed
       REJECTED_IN_QUEUE    EIO     EIO     EIO*     EIO          EIO              EIO     listed
-      EXPIRED_IN_BUFFER    EIO     EIO     EIO*     EIO          EIO              EIO     listed
-      EXPIRED_IN_QUEUE     EIO     EIO     EIO*     EIO          EIO              EIO     listed
-      DAEMON_DIED          EIO     EIO     EIO*     EIO          EIO              EIO     listed
+      EVICTED_IN_BUFFER    EIO     EIO     EIO*     EIO          EIO              EIO     listed
+      EVICTED_IN_QUEUE     EIO     EIO     EIO*     EIO          EIO              EIO     listed
+      EXPIRED              -       -       -        -            -                -       -
+      DAEMON_DIED          -       -       -        -            -                -       -
+      OLD_DAEMON_DIED      EIO     EIO     EIO*     EIO          EIO              EIO     listed
       """;
 
   private static final byte[] SMALL = TestClient.random(1, 100);
@@ -72,9 +73,11 @@ class LossReportsTest {
     REFUSED_WHILE_OPEN,
     REFUSED_AFTER_CLOSE,
     REJECTED_IN_QUEUE,
-    EXPIRED_IN_BUFFER,
-    EXPIRED_IN_QUEUE,
-    DAEMON_DIED
+    EVICTED_IN_BUFFER,
+    EVICTED_IN_QUEUE,
+    EXPIRED,
+    DAEMON_DIED,
+    OLD_DAEMON_DIED
   }
 
   enum Call {
@@ -89,7 +92,7 @@ class LossReportsTest {
 
   private final FakeCluster cluster = new FakeCluster(1);
   private final HurriedClock clock = new HurriedClock();
-  private MemoryJournal journal = new MemoryJournal(new ConcurrentHashMap<>());
+  private MemoryJournal journal = new MemoryJournal();
   private int incarnation;
   private boolean unmounted;
   private ResumableClient daemon;
@@ -181,7 +184,7 @@ class LossReportsTest {
 
   @Test
   void aSyncWhoseErrorIsDiscardedLeavesTheLossToBeReported() {
-    causeAndHeal(Loss.EXPIRED_IN_QUEUE);
+    causeAndHeal(Loss.EVICTED_IN_QUEUE);
     HeldSync discarding = new HeldSync(LIMIT, () -> false);
 
     TestClient.assertErrno(Errno.EIO, () -> discarding.run(vfs::syncAll));
@@ -224,18 +227,27 @@ class LossReportsTest {
         vfs.flush(file);
         clock.run(1);
       }
-      case EXPIRED_IN_BUFFER -> {
+      case EVICTED_IN_BUFFER -> {
         write(LARGE);
-        expireSession();
+        evictSession();
       }
-      case EXPIRED_IN_QUEUE -> {
+      case EVICTED_IN_QUEUE -> {
         write(SMALL);
         vfs.flush(file);
-        expireSession();
+        evictSession();
+      }
+      case EXPIRED -> {
+        write(LARGE);
+        cluster.forgetSessions();
+        learnOfTheEnd();
       }
       case DAEMON_DIED -> {
         write(LARGE);
-        replaceDaemon();
+        replaceDaemon(journal.copy());
+      }
+      case OLD_DAEMON_DIED -> {
+        write(LARGE);
+        replaceDaemon(journal.copyWithoutReplay());
       }
     }
   }
@@ -245,9 +257,12 @@ class LossReportsTest {
     clock.advance(Duration.ofSeconds(1)); // the free space is cached for that long
   }
 
-  /** The client learns of it from its next command. */
-  private void expireSession() {
-    cluster.forgetSessions();
+  private void evictSession() {
+    cluster.evictSessions();
+    learnOfTheEnd();
+  }
+
+  private void learnOfTheEnd() {
     var _ = vfs.metadata().session().submit(new Mutation.NoteReads(List.of()));
   }
 
@@ -268,7 +283,7 @@ class LossReportsTest {
   private String outcome(Call call, boolean takesOver) {
     if (takesOver) {
       daemon.freeze(Deadline.in(ClientClock.system(), LIMIT));
-      replaceDaemon();
+      replaceDaemon(journal.copy());
     }
     try {
       switch (call) {
@@ -287,8 +302,8 @@ class LossReportsTest {
   }
 
   /** The successor gets a copy of the journal, which the old daemon's threads cannot change. */
-  private void replaceDaemon() {
-    journal = new MemoryJournal(new ConcurrentHashMap<>(journal.records()));
+  private void replaceDaemon(MemoryJournal left) {
+    journal = left;
     daemon.leave();
     incarnation++;
     ClientAssembly.Assembled parts = assemble();

@@ -26,7 +26,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -46,7 +45,7 @@ class RedeliveryTest {
   private final HurriedClock clock = new HurriedClock();
   private TestClient client;
   private final NettyRpcClient rpc = new NettyRpcClient(Identity.client(), ServerTrust.own());
-  private MemoryJournal journal = new MemoryJournal(new ConcurrentHashMap<>());
+  private MemoryJournal journal = new MemoryJournal();
   private ResumableClient daemon;
 
   private ClientAssembly.Assembled assemble() {
@@ -198,7 +197,7 @@ class RedeliveryTest {
   private void replaceDaemon(StateRecord... leftByACrash) {
     clock.run(1);
     daemon.freeze(Deadline.in(ClientClock.system(), LONG));
-    journal = new MemoryJournal(new ConcurrentHashMap<>(journal.records()));
+    journal = leftByACrash.length == 0 ? journal.copy() : journal.copyWithoutReplay();
     Stream.of(leftByACrash).forEach(journal::put);
     daemon.leave();
     ClientAssembly.Assembled parts = assemble();

@@ -29,10 +29,13 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *        0  format | owner | incarnation | ended | the last dead owner | the times of the last deaths
  *      128  which copy of the settings is valid, and for which incarnation
+ *      160  which incarnation has kept the replay records
  *      256  the mount's identity
  *   32 KiB  the beginning of each worker's last request
  *   64 KiB  records
  *    1 GiB  two copies of the settings, beyond what older versions map
+ *    2 GiB  replay records
+ *    4 GiB  the chunks of the write buffer
  * </pre>
  */
 public final class MountState {
@@ -48,6 +51,7 @@ public final class MountState {
   private static final long LAST_DEAD = 32;
   private static final long DEATHS = 40;
   private static final long SETTINGS = 128;
+  private static final long REPLAY_KEPT = 160;
   private static final long IDENTITY = 256;
   private static final long REQUESTS = 32 << 10;
   private static final long RECORDS = 64 << 10;
@@ -61,7 +65,7 @@ public final class MountState {
 
   private final int descriptor;
   private final MemorySegment memory;
-  private final RecordSlots records;
+  private final MountJournal records;
   private final ProcessIdentity self = ProcessIdentity.own();
   private final SettingsArea settings;
 
@@ -73,22 +77,41 @@ public final class MountState {
 
   private MountState(int descriptor) {
     this.descriptor = descriptor;
-    try (FileChannel file =
-        FileChannel.open(
-            ProcessFiles.SELF.descriptor(descriptor),
-            StandardOpenOption.READ,
-            StandardOpenOption.WRITE)) {
+    try (FileChannel file = channel()) {
       if (file.size() < BYTES) {
         throw new FsException(Errno.EBADMSG, "the mount state has only " + file.size() + " bytes");
       }
-      // Mapping extends the file by the settings.
-      memory =
-          file.map(FileChannel.MapMode.READ_WRITE, 0, BYTES + SettingsArea.BYTES, Arena.ofAuto());
     } catch (IOException e) {
-      throw new FsException(Errno.EIO, "the mount state cannot be mapped: " + Reasons.of(e), e);
+      throw notMapped(e);
     }
-    records = new RecordSlots(memory.asSlice(RECORDS, BYTES - RECORDS).asByteBuffer());
+    memory = map(0, BYTES + SettingsArea.BYTES);
+    records =
+        new MountJournal(
+            this::map,
+            memory.asSlice(INCARNATION),
+            memory.asSlice(REPLAY_KEPT),
+            memory.asSlice(RECORDS, BYTES - RECORDS));
     settings = new SettingsArea(memory.asSlice(SETTINGS), memory.asSlice(BYTES));
+  }
+
+  private FileChannel channel() throws IOException {
+    return FileChannel.open(
+        ProcessFiles.SELF.descriptor(descriptor),
+        StandardOpenOption.READ,
+        StandardOpenOption.WRITE);
+  }
+
+  /** Extends the file if it is shorter. */
+  MemorySegment map(long offset, long bytes) {
+    try (FileChannel file = channel()) {
+      return file.map(FileChannel.MapMode.READ_WRITE, offset, bytes, Arena.ofAuto());
+    } catch (IOException e) {
+      throw notMapped(e);
+    }
+  }
+
+  private static FsException notMapped(IOException e) {
+    return new FsException(Errno.EIO, "the mount state cannot be mapped: " + Reasons.of(e), e);
   }
 
   /** An empty state that this process owns. */
@@ -98,7 +121,7 @@ public final class MountState {
       LibC.FTRUNCATE.call(descriptor, BYTES);
       MountState state = new MountState(descriptor);
       state.memory.set(JAVA_LONG, OWNER, state.self.word());
-      state.records.beginWriting();
+      state.records.begin(0);
       return state;
     } catch (FsException e) {
       FileDescriptors.close(descriptor);
@@ -123,7 +146,7 @@ public final class MountState {
     return descriptor;
   }
 
-  public RecordSlots records() {
+  public MountJournal records() {
     return records;
   }
 
@@ -204,12 +227,13 @@ public final class MountState {
   public void begin(long incarnation) {
     lock.lock();
     try {
-      writeSettings(incarnation); // first, or a crash in between would find them outdated
+      // First, or a crash in between would find them outdated.
+      writeSettings(incarnation);
+      records.begin(incarnation);
       WORD.setVolatile(memory, INCARNATION, incarnation);
     } finally {
       lock.unlock();
     }
-    records.beginWriting();
   }
 
   /** Counts an owner's death, once however many successors try; false if it is one too many. */

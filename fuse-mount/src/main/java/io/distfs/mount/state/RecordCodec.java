@@ -1,7 +1,9 @@
 package io.distfs.mount.state;
 
+import io.distfs.client.journal.ReplayRecord;
 import io.distfs.client.journal.StateRecord;
 import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.FileLock;
 import io.distfs.shared.id.InodeId;
@@ -16,7 +18,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** A {@link StateRecord} as a tag and its fields, in the order of their declaration. Stateless. */
-final class RecordCodec {
+final class RecordCodec implements RecordSlots.Format {
   private static final int SESSION = 1;
   private static final int FILE_HANDLE = 2;
   private static final int DIRECTORY_HANDLE = 3;
@@ -41,10 +43,9 @@ final class RecordCodec {
   private static final int REQUEST_BYTES_MAX = 108;
   private static final int VARIABLE_BYTES_MAX = 1276;
 
-  private RecordCodec() {}
-
-  /** The most bytes that any record with this one's key takes. A multiple of 4. */
-  static int bytesMax(StateRecord record) {
+  /** The most that any record with this one's key takes: a daemon of 0.4.0 moves no record. */
+  @Override
+  public int slotBytes(StateRecord record, int encodedBytes) {
     return switch (record) {
       case StateRecord.Delegation _, StateRecord.UnsavedLine _ -> VARIABLE_BYTES_MAX;
       case StateRecord.Request _ -> REQUEST_BYTES_MAX;
@@ -52,8 +53,11 @@ final class RecordCodec {
     };
   }
 
-  static void write(WireWriter out, StateRecord record) {
+  @Override
+  public void write(WireWriter out, StateRecord record) {
     switch (record) {
+      case ReplayRecord other ->
+          throw new IllegalArgumentException("not for these slots: " + other);
       case StateRecord.Session session -> {
         out.u8(SESSION);
         out.i64(session.id().value());
@@ -179,7 +183,14 @@ final class RecordCodec {
         : "..." + line.substring(line.offsetByCodePoints(line.length(), -LINE_CHARACTERS_MAX));
   }
 
-  static StateRecord read(WireReader in) {
+  @Override
+  public StateRecord damagedSlot(int slot) {
+    throw new FsException(Errno.EBADMSG, "the mount state has a damaged slot at " + slot);
+  }
+
+  @Override
+  public StateRecord read(ByteBuffer copy, int slot) {
+    WireReader in = new WireReader("mount state", copy);
     int tag = in.u8();
     return switch (tag) {
       case SESSION ->

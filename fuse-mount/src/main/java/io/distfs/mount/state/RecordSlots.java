@@ -1,11 +1,9 @@
 package io.distfs.mount.state;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.distfs.client.journal.StateJournal;
 import io.distfs.client.journal.StateRecord;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
-import io.distfs.shared.wire.WireReader;
 import io.distfs.shared.wire.WireWriter;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
@@ -14,21 +12,24 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A journal in shared memory, which is consistent wherever its writer is killed. Thread-safe.
+ * Records in shared memory, which are consistent wherever their writer is killed. Thread-safe.
  *
  * <pre>
  *   slot:  i32 size | i32 selector | copy 1: size bytes | copy 2: size bytes
  * </pre>
  *
  * <p>Slots follow one another up to a size of 0. A record is written to the unselected copy, and
- * the store of the selector commits it; 0 marks a free slot.
+ * the store of the selector commits it; 0 marks a free slot. A record that outgrows its slot is
+ * written to a larger one first, so of two slots with one key the larger counts.
  */
-public final class RecordSlots implements StateJournal {
+final class RecordSlots {
   private static final int SELECTOR = 4;
   private static final int COPIES = 8;
 
@@ -40,6 +41,7 @@ public final class RecordSlots implements StateJournal {
 
   private final ReentrantLock lock = new ReentrantLock();
   private final ByteBuffer memory;
+  private final Format format;
 
   @GuardedBy("lock")
   private final WireWriter encoded = new WireWriter();
@@ -49,6 +51,10 @@ public final class RecordSlots implements StateJournal {
 
   @GuardedBy("lock")
   private final Map<Integer, Deque<Integer>> freeBySize = new HashMap<>();
+
+  /** Slots that a dead writer had yet to free. */
+  @GuardedBy("lock")
+  private final List<Integer> outgrown = new ArrayList<>();
 
   @GuardedBy("lock")
   private int end;
@@ -62,77 +68,139 @@ public final class RecordSlots implements StateJournal {
   @GuardedBy("lock")
   private boolean isWritable;
 
-  RecordSlots(ByteBuffer memory) {
+  /** The bytes of a record. */
+  interface Format {
+    void write(WireWriter out, StateRecord record);
+
+    /** The size of a copy. A multiple of 4. */
+    int slotBytes(StateRecord record, int encodedBytes);
+
+    /** Completes a copy that was just written. */
+    default void seal(ByteBuffer copy, int encodedBytes) {}
+
+    /** EBADMSG, unless the format has a record that stands for a damaged one. */
+    StateRecord read(ByteBuffer copy, int slot);
+
+    /** As {@link #read} where neither this slot nor any later one can be found. */
+    StateRecord damagedSlot(int slot);
+  }
+
+  RecordSlots(ByteBuffer memory, Format format) {
+    this.format = format;
     this.memory = memory.order(ByteOrder.LITTLE_ENDIAN);
   }
 
   /** Reads all records, and continues from them. EBADMSG. */
-  public List<StateRecord> load() {
+  List<StateRecord> load() {
     lock.lock();
     try {
       used.clear();
       freeBySize.clear();
-      List<StateRecord> records = new ArrayList<>();
+      outgrown.clear();
+      Map<StateRecord.Key, StateRecord> records = new LinkedHashMap<>();
       for (end = 0; memory.getInt(end) != 0; end += COPIES + 2 * memory.getInt(end)) {
         int size = memory.getInt(end);
         int selector = memory.getInt(end + SELECTOR);
         if (size < 0 || !fits(size, memory.capacity()) || selector < 0 || selector > 2) {
-          throw new FsException(Errno.EBADMSG, "the mount state has a damaged slot at " + end);
+          StateRecord damage = format.damagedSlot(end);
+          records.put(damage.key(), damage);
+          break;
         }
         if (selector == 0) {
           free(size).push(end);
-        } else {
-          records.add(
-              RecordCodec.read(
-                  new WireReader("mount state", memory.slice(copy(end, selector), size))));
-          used.put(records.getLast().key(), end);
+          continue;
+        }
+        StateRecord record = format.read(memory.slice(copy(end, selector), size), end);
+        Integer other = used.get(record.key());
+        boolean counts = other == null || memory.getInt(other) < size;
+        if (other != null) {
+          outgrown.add(counts ? other : end);
+        }
+        if (counts) {
+          records.put(record.key(), record);
+          used.put(record.key(), end);
         }
       }
-      return records;
+      return List.copyOf(records.values());
     } finally {
       lock.unlock();
     }
   }
 
-  @Override
-  public void put(StateRecord record) {
+  void put(StateRecord record) {
     lock.lock();
     try {
       if (!isWritable) {
         return;
       }
       encoded.clear();
-      RecordCodec.write(encoded, record);
+      format.write(encoded, record);
+      int size = format.slotBytes(record, encoded.size());
       StateRecord.Key key = record.key();
-      Integer slot = used.get(key);
-      if (slot == null) {
-        slot = allocate(record);
-        used.put(key, slot);
-      }
+      Integer old = used.get(key);
+      int slot = old != null && memory.getInt(old) >= size ? old : allocate(record, size);
       int selector = memory.getInt(slot + SELECTOR) == 1 ? 2 : 1;
-      memory.slice(copy(slot, selector), memory.getInt(slot)).put(encoded.toBuffer());
+      ByteBuffer copy = memory.slice(copy(slot, selector), memory.getInt(slot));
+      format.seal(copy.put(encoded.toBuffer()), encoded.size());
       select(slot, selector);
+      if (old == null || old != slot) {
+        used.put(key, slot);
+        release(old);
+      }
     } finally {
       lock.unlock();
     }
   }
 
-  @Override
-  public void remove(StateRecord.Key key) {
+  void remove(StateRecord.Key key) {
     lock.lock();
     try {
-      Integer slot = isWritable ? used.remove(key) : null;
-      if (slot != null) {
-        select(slot, 0);
-        free(memory.getInt(slot)).push(slot);
+      release(isWritable ? used.remove(key) : null);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @GuardedBy("lock")
+  private void release(@Nullable Integer slot) {
+    if (slot != null) {
+      select(slot, 0);
+      free(memory.getInt(slot)).push(slot);
+    }
+  }
+
+  /** Runs a step that changes the shared memory, unless another process owns that by now. */
+  void whileWritable(Runnable step) {
+    lock.lock();
+    try {
+      if (isWritable) {
+        step.run();
       }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Gives up the free slots behind the last record. Returns how many bytes are still needed. */
+  int dropFreeTail() {
+    lock.lock();
+    try {
+      int tail =
+          used.values().stream()
+              .mapToInt(slot -> slot + COPIES + 2 * memory.getInt(slot))
+              .max()
+              .orElse(0);
+      memory.putInt(tail, 0);
+      end = tail;
+      freeBySize.values().forEach(slots -> slots.removeIf(slot -> slot >= tail));
+      return tail + COPIES;
     } finally {
       lock.unlock();
     }
   }
 
   /** Grows with every write. */
-  public long changes() {
+  long changes() {
     lock.lock();
     try {
       return changes;
@@ -145,6 +213,19 @@ public final class RecordSlots implements StateJournal {
     lock.lock();
     try {
       isWritable = true;
+      for (int slot : outgrown) {
+        release(slot);
+      }
+      outgrown.clear();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  void endWriting() {
+    lock.lock();
+    try {
+      isWritable = false;
     } finally {
       lock.unlock();
     }
@@ -173,8 +254,7 @@ public final class RecordSlots implements StateJournal {
   }
 
   @GuardedBy("lock")
-  private int allocate(StateRecord record) {
-    int size = RecordCodec.bytesMax(record);
+  private int allocate(StateRecord record, int size) {
     Integer reused = free(size).poll();
     if (reused != null) {
       return reused;
@@ -187,8 +267,12 @@ public final class RecordSlots implements StateJournal {
           "the mount state is full, with " + used.size() + " records; close some files");
     }
     int slot = end;
-    memory.putInt(slot, size);
     end += COPIES + 2 * size;
+    // Dropped slots may have left their bytes here.
+    memory.putInt(end, 0);
+    memory.putInt(slot + SELECTOR, 0);
+    VarHandle.storeStoreFence();
+    memory.putInt(slot, size);
     return slot;
   }
 

@@ -25,6 +25,7 @@ import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class MountStateTest {
@@ -75,7 +76,7 @@ class MountStateTest {
   private final ByteBuffer memory = ByteBuffer.allocate(1 << 16);
 
   private RecordSlots writer() {
-    RecordSlots slots = new RecordSlots(memory);
+    RecordSlots slots = new RecordSlots(memory, new RecordCodec());
     var _ = slots.load();
     slots.beginWriting();
     return slots;
@@ -83,14 +84,14 @@ class MountStateTest {
 
   @Test
   void everyRecordKeepsItsFormat() {
-    assertThat(SAMPLES).hasSameSizeAs(StateRecord.class.getPermittedSubclasses());
+    assertThat(SAMPLES)
+        .hasSameSizeAs(
+            Stream.of(StateRecord.class.getPermittedSubclasses()).filter(Class::isRecord).toList());
     SAMPLES.forEach(
         (record, hex) ->
             assertThat(
-                    RecordCodec.read(
-                        new WireReader(
-                            "sample",
-                            ByteBuffer.wrap(HexFormat.of().parseHex(hex.replace(" ", ""))))))
+                    new RecordCodec()
+                        .read(ByteBuffer.wrap(HexFormat.of().parseHex(hex.replace(" ", ""))), 0))
                 .isEqualTo(record));
     SAMPLES.keySet().forEach(writer()::put);
     assertThat(writer().load()).containsExactlyInAnyOrderElementsOf(SAMPLES.keySet());
@@ -127,7 +128,7 @@ class MountStateTest {
           model.remove(record.key());
         }
       }
-      assertThat(new HashSet<>(new RecordSlots(memory).load()))
+      assertThat(new HashSet<>(new RecordSlots(memory, new RecordCodec()).load()))
           .isEqualTo(new HashSet<>(model.values()));
     }
   }

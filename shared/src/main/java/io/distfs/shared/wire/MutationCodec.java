@@ -17,7 +17,7 @@ import io.distfs.shared.message.Walk;
 import java.util.Set;
 
 /** Bytes of a mutation. The tags stand in the replicated log, and never change. Stateless. */
-final class MutationCodec {
+public final class MutationCodec {
   static final Union<Mutation> MUTATION =
       Union.of("mutation", Mutation.class)
           .add(1, Mutation.MakeNode.class, NodeMutationCodec.makeNode(false))
@@ -139,7 +139,7 @@ final class MutationCodec {
               SessionMutationCodec.expireSession(true))
           .build();
 
-  static final Codec<Mutation> PART =
+  public static final Codec<Mutation> PART =
       MUTATION.except("part of a mutation", Set.of(Mutation.Together.class, Mutation.Redo.class));
 
   /** What a refusal holds. The refusal may itself be a part. */

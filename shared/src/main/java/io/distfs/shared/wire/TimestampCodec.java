@@ -3,8 +3,8 @@ package io.distfs.shared.wire;
 import io.distfs.shared.fs.Timestamp;
 
 /** Bytes of a point in time: seconds in eight, nanoseconds in four. Stateless. */
-final class TimestampCodec {
-  static final Codec<Timestamp> TIME = Codec.of(TimestampCodec::write, TimestampCodec::read);
+public final class TimestampCodec {
+  public static final Codec<Timestamp> TIME = Codec.of(TimestampCodec::write, TimestampCodec::read);
 
   private static final int NANOS_MAX = 999_999_999;
 

@@ -11,6 +11,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.transport.Identity;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -36,6 +37,7 @@ final class LastingMount {
   final Host host = new Host("lasting");
   private final Cluster cluster;
   private final Map<StateRecord.Key, StateRecord> records = new LinkedHashMap<>();
+  private final Map<Integer, ByteBuffer> chunks = new HashMap<>();
   private final Set<SessionId> sessions = new HashSet<>();
   private final Set<Runnable> calls = new LinkedHashSet<>();
   private CompletableFuture<Daemon> serving = new CompletableFuture<>();
@@ -83,6 +85,11 @@ final class LastingMount {
     public void remove(StateRecord.Key key) {
       count();
       records.remove(key);
+    }
+
+    @Override
+    public ByteBuffer chunk(int index) {
+      return chunks.computeIfAbsent(index, _ -> ByteBuffer.allocateDirect(CHUNK_BYTES));
     }
 
     private void count() {

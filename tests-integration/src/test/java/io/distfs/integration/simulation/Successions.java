@@ -1,5 +1,6 @@
 package io.distfs.integration.simulation;
 
+import io.distfs.client.journal.ReplayRecord;
 import io.distfs.client.journal.StateRecord;
 import io.distfs.integration.simulation.Violation.Invariant;
 import io.distfs.shared.error.FsException;
@@ -100,6 +101,9 @@ final class Successions {
 
   private static boolean endsWithItsFile(StateRecord record) {
     return !(record instanceof StateRecord.Session
+        || record instanceof ReplayRecord.Origin
+        || record instanceof ReplayRecord.Numbers
+        || record instanceof ReplayRecord.Locked
         || record instanceof StateRecord.Errors
         || record instanceof StateRecord.Fence
         || record instanceof StateRecord.UnsavedLine

@@ -1,0 +1,252 @@
+package io.distfs.client.replay;
+
+import io.distfs.client.call.Waiting;
+import io.distfs.client.file.FileTransfer;
+import io.distfs.client.journal.Backlog;
+import io.distfs.client.journal.ReplayRecord.Attempt;
+import io.distfs.client.journal.ReplayRecord.Change;
+import io.distfs.client.journal.ReplayRecord.Entry;
+import io.distfs.client.meta.MetaSession;
+import io.distfs.client.meta.MetadataClient;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.AttributeChange;
+import io.distfs.shared.fs.FileType;
+import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.Footprint;
+import io.distfs.shared.message.InodeVersion;
+import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.Mutation.Together;
+import io.distfs.shared.message.Outcome;
+import io.distfs.shared.message.Result;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends the steps of a backlog in one session, a command at a time. What is applied leaves the
+ * journal, and the rest stays there. Used once.
+ *
+ * <p>The session that made the changes still has its write leases, so they are sent as they are,
+ * and a failure concerns only its file. In another session each step is <em>checked</em>, and the
+ * first failure is the end.
+ */
+final class Delivery {
+  private static final Logger LOG = LoggerFactory.getLogger(Delivery.class);
+  private static final int COMMAND_BYTES_MAX = 512 << 10;
+  private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
+
+  private final MetadataClient metadata;
+  private final MetaSession session;
+  private final Backlog backlog;
+  private final StepCommands commands;
+  private final Deque<Step> steps = new ArrayDeque<>();
+  private final Set<InodeId> failedFiles = new HashSet<>();
+
+  private int commandCount;
+
+  /** Null unless the steps are checked. */
+  private final @Nullable ExpectedVersions versions;
+
+  Delivery(MetadataClient metadata, FileTransfer files, MetaSession session, boolean isChecked) {
+    this.metadata = metadata;
+    this.session = session;
+    this.backlog = metadata.changes().backlog();
+    this.commands = new StepCommands(session, files, backlog);
+    this.versions = isChecked ? new ExpectedVersions(backlog) : null;
+    Step.allOf(backlog).stream()
+        .takeWhile(step -> backlog.precedesDamage(step.order()))
+        .filter(this::isSendable)
+        .forEach(steps::add);
+  }
+
+  /** Pages are merged with what they were read from, which only the dead daemon knew. */
+  private boolean isSendable(Step step) {
+    return switch (step) {
+      case Step.Queued(Change change) -> versions == null || !change.isRelocation();
+      case Step.Buffered buffered -> !buffered.needsMerge();
+      case Step.Reserved _ -> versions == null; // the servers have no checked form of it
+    };
+  }
+
+  /**
+   * Throws what has stopped it.
+   *
+   * @param superseded gets the steps that a later change of another client has made needless
+   */
+  void run(Consumer<Step> superseded) {
+    while (!steps.isEmpty()) {
+      List<Step> batch = nextBatch();
+      if (backlog.isFatal(positionOf(batch.getFirst()))) {
+        throw new FsException(Errno.EIO, "two daemons have died while sending the next one");
+      }
+      if (versions != null) {
+        redo(batch, versions, superseded);
+      } else {
+        resend(batch);
+      }
+      commandCount++;
+    }
+  }
+
+  /** Whether the next step may be from the command that has killed the last successor. */
+  private boolean isSuspect() {
+    return backlog.hasKilled() && commandCount < Together.PARTS_MAX;
+  }
+
+  private static long positionOf(Step step) {
+    return step.entries().getFirst().position();
+  }
+
+  private List<Step> nextBatch() {
+    List<Step> batch = new ArrayList<>(List.of(steps.remove()));
+    int bytes = bytesOf(batch.getFirst());
+    while (!steps.isEmpty()
+        && !isSuspect()
+        && batch.size() < Together.PARTS_MAX
+        && bytes + bytesOf(steps.element()) <= COMMAND_BYTES_MAX) {
+      bytes += bytesOf(steps.element());
+      batch.add(steps.remove());
+    }
+    return batch;
+  }
+
+  /** A step with an upload goes alone: that needs the settings of a file that exists. */
+  private int bytesOf(Step step) {
+    return step instanceof Step.Queued(Change change) && (versions == null || !change.hasBlocks())
+        ? Footprint.of(change.mutation()).cost().payloadBytes()
+        : COMMAND_BYTES_MAX + 1;
+  }
+
+  private void resend(List<Step> batch) {
+    Step first = batch.getFirst();
+    try {
+      switch (first) {
+        case Step.Queued _ -> {
+          List<Together.Part> parts =
+              batch.stream().map(step -> ((Step.Queued) step).change().part()).toList();
+          Result _ = send(batch, () -> new Together(parts, true, List.of()));
+        }
+        case Step.Buffered buffered -> write(buffered);
+        case Step.Reserved reserved -> reserve(reserved);
+      }
+    } catch (FsException e) {
+      if (!session.alive() || first instanceof Step.Queued) {
+        throw e;
+      }
+      LOG.error("acknowledged data is refused: {}", e.getMessage());
+    }
+  }
+
+  /**
+   * After a failure the file ends there: later bytes would lie behind zeros that were not written.
+   */
+  private void write(Step.Buffered step) {
+    if (failedFiles.add(step.inode())) {
+      Result _ = send(List.of(step), () -> commands.write(step).mutation());
+      failedFiles.remove(step.inode());
+    }
+  }
+
+  /** One command reserves a bounded number of segments. */
+  private void reserve(Step.Reserved step) {
+    Mutation.Allocate whole = step.reservation().allocate();
+    for (long done = 0; done < whole.length(); ) {
+      var rest =
+          new Mutation.Allocate(
+              whole.inode(),
+              whole.mode(),
+              whole.offset() + done,
+              whole.length() - done,
+              0,
+              whole.mtime());
+      done += ((Result.Advanced) await(() -> submit(step, () -> rest, List.of()))).done();
+    }
+    metadata.changes().removeReservation(step.reservation().position());
+  }
+
+  private void redo(List<Step> batch, ExpectedVersions versions, Consumer<Step> superseded) {
+    List<List<InodeVersion>> unchanged = batch.stream().map(versions::advance).toList();
+    Result result = send(batch, () -> checked(batch, unchanged));
+    List<Outcome> outcomes = ((Result.Parts) result).outcomes();
+    Errno last = outcomes.getLast().errno();
+    if (last == Errno.OK) {
+      return;
+    }
+    Step failed = batch.get(outcomes.size() - 1);
+    if (last != Errno.ESTALE || !setsOnlyDirectoryTimes(failed)) {
+      throw new FsException(last, "the next one conflicts with a later change, or is refused");
+    }
+    superseded.accept(failed);
+    batch.subList(outcomes.size() - 1, batch.size()).forEach(versions::retreat);
+    batch.subList(outcomes.size(), batch.size()).reversed().forEach(steps::addFirst);
+  }
+
+  private Mutation checked(List<Step> batch, List<List<InodeVersion>> unchanged) {
+    List<Mutation.Redo.Step> checked = new ArrayList<>();
+    for (Step step : batch) {
+      Together.Part part =
+          step instanceof Step.Queued(Change change)
+              ? commands.uploadedAgain(change)
+              : commands.write((Step.Buffered) step);
+      checked.add(
+          new Mutation.Redo.Step(part.time(), part.mutation(), unchanged.get(checked.size())));
+    }
+    return new Mutation.Redo(checked);
+  }
+
+  /** Another client's new entry has moved these times since, as it would have after the step. */
+  private static boolean setsOnlyDirectoryTimes(Step step) {
+    return step instanceof Step.Queued(Change change)
+        && change.after().getFirst().type() == FileType.DIRECTORY
+        && change.mutation() instanceof Mutation.SetAttributes set
+        && set.change().equals(AttributeChange.ofTimes(set.change().atime(), set.change().mtime()));
+  }
+
+  private Result send(List<Step> batch, Supplier<Mutation> command) {
+    List<Long> positions =
+        batch.stream().flatMap(step -> step.entries().stream()).map(Entry::position).toList();
+    return await(() -> submit(batch.getFirst(), command, positions));
+  }
+
+  private CompletableFuture<Outcome> submit(
+      Step first, Supplier<Mutation> command, List<Long> positions) {
+    return metadata
+        .changes()
+        .attempt(
+            new Attempt(positionOf(first), isSuspect()),
+            () -> session.submitPatiently(command.get(), positions));
+  }
+
+  /** EAGAIN means that other sessions have yet to release their leases. */
+  private Result await(Supplier<CompletableFuture<Outcome>> submit) {
+    while (true) {
+      boolean isApplied = false;
+      try {
+        Result result = metadata.awaitPatiently(submit.get(), "replay of the journal");
+        metadata.replays().noteProgress();
+        isApplied =
+            !(result instanceof Result.Parts parts)
+                || parts.outcomes().getLast().errno() == Errno.OK;
+        return result;
+      } catch (FsException e) {
+        if (e.errno() != Errno.EAGAIN || !session.alive()) {
+          throw e;
+        }
+      } finally {
+        commands.endUploads(isApplied);
+      }
+      Waiting.pause(RETRY_PAUSE);
+    }
+  }
+}
