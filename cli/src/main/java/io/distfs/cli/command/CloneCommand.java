@@ -1,7 +1,6 @@
 package io.distfs.cli.command;
 
 import io.distfs.cli.place.MountedDirectory;
-import io.distfs.cli.view.SnapshotView;
 import io.distfs.client.admin.AdminSession;
 import io.distfs.client.admin.SnapshotClient;
 import io.distfs.client.tree.TreeAccess;
@@ -9,6 +8,7 @@ import io.distfs.client.tree.TreeClone;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.SnapshotIds;
+import io.distfs.shared.inspect.Printable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -72,11 +72,10 @@ final class CloneCommand implements Callable<Integer> {
               progress::progress);
       options.print(
           () -> new TreeMap<>(Map.of("path", created, "entries", entries)),
-          () -> SnapshotView.oneLine(created) + "\n");
+          () -> Printable.of(created) + "\n");
       return progress.exitCode();
     } catch (FsException e) {
-      throw new IOException(
-          "cannot create " + SnapshotView.oneLine(created) + ": " + e.detail(), e);
+      throw new IOException("cannot create " + Printable.of(created) + ": " + e.detail(), e);
     }
   }
 }

@@ -8,6 +8,7 @@ import io.distfs.client.machine.Machine;
 import io.distfs.client.machine.ServersHere;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.inspect.Printable;
 import io.distfs.shared.json.JsonText;
 import io.distfs.shared.libc.Accounts;
 import io.distfs.shared.message.ClusterState;
@@ -61,7 +62,7 @@ final class ClusterOptions {
   /** Says something beside the answer, which programs do not read. */
   void tell(String what) {
     PrintWriter err = command.commandLine().getErr();
-    err.println(what);
+    err.println(Printable.of(what));
     err.flush();
   }
 

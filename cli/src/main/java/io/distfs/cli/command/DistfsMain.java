@@ -4,12 +4,14 @@ import io.distfs.shared.ClassArchive;
 import io.distfs.shared.ProductVersion;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.error.Reasons;
+import io.distfs.shared.inspect.Printable;
 import java.io.IOException;
 import java.util.List;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
+import picocli.CommandLine.ParameterException;
 
 /** {@code distfs}: asks a cluster about itself. */
 @Command(
@@ -88,14 +90,25 @@ public final class DistfsMain {
               line.addSubcommand(HelpCommand.class);
             });
     line.getCommandSpec().version(ProductVersion.of("distfs"));
+    var usage = line.getParameterExceptionHandler();
+    line.setParameterExceptionHandler(
+        (failure, given) -> usage.handleParseException(escaped(failure), given));
     return line.setExecutionExceptionHandler(DistfsMain::explain);
+  }
+
+  /** The message may quote an argument, which a shell pattern has made of anyone's file name. */
+  private static ParameterException escaped(ParameterException failure) {
+    String message = Printable.of(Reasons.of(failure));
+    return message.equals(failure.getMessage())
+        ? failure
+        : new ParameterException(failure.getCommandLine(), message, failure);
   }
 
   // What a user can mend is told in one line; anything else is a defect and shows its stack.
   private static int explain(Exception failure, CommandLine command, CommandLine.ParseResult parsed)
       throws Exception {
     if (failure instanceof FsException || failure instanceof IOException) {
-      command.getErr().println("distfs: " + Reasons.of(failure));
+      command.getErr().println("distfs: " + Printable.of(Reasons.of(failure)));
       return ExitCodes.FAILED;
     }
     throw failure;

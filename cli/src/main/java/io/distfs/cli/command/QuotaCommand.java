@@ -3,11 +3,11 @@ package io.distfs.cli.command;
 import io.distfs.cli.place.MountServices;
 import io.distfs.cli.place.MountedDirectory;
 import io.distfs.cli.view.QuotaView;
-import io.distfs.cli.view.SnapshotView;
 import io.distfs.client.admin.AdminSession;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.inspect.Printable;
 import io.distfs.shared.libc.Accounts;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Mutation;
@@ -15,7 +15,6 @@ import io.distfs.shared.setting.QuotaStatus;
 import io.distfs.shared.setting.SettingText;
 import io.distfs.shared.setting.SettingsOwner;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -151,8 +150,7 @@ final class QuotaCommand {
       names.put(
           status,
           owner.kind() == SettingsOwner.Kind.DIRECTORY
-              ? SnapshotView.oneLine(
-                  new String(status.path().toByteArray(), StandardCharsets.UTF_8))
+              ? Printable.of(status.path())
               : Accounts.name(owner));
     }
     return new QuotaView(names, Instant.now().getEpochSecond());

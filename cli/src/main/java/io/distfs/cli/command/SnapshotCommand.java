@@ -10,6 +10,7 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.SnapshotInfo;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.inspect.Printable;
 import io.distfs.shared.message.AwaitedMount;
 import io.distfs.shared.mount.LocalMount;
 import java.io.IOException;
@@ -90,13 +91,11 @@ final class SnapshotCommand {
         String created = pathOf(directory, name);
         unflushed.stream().map(SnapshotView::warning).forEach(options::tell);
         options.print(
-            () -> SnapshotView.createdJson(created, unflushed),
-            () -> SnapshotView.oneLine(created) + "\n");
+            () -> SnapshotView.createdJson(created, unflushed), () -> Printable.of(created) + "\n");
         return unflushed.isEmpty() ? ExitCodes.OK : ExitCodes.PROBLEMS;
       } catch (FsException e) {
         throw new IOException(
-            "cannot create " + SnapshotView.oneLine(pathOf(directory, name)) + ": " + e.detail(),
-            e);
+            "cannot create " + Printable.of(pathOf(directory, name)) + ": " + e.detail(), e);
       }
     }
 
@@ -193,7 +192,7 @@ final class SnapshotCommand {
           } catch (FsException e) {
             options.tell(
                 "distfs: cannot delete "
-                    + SnapshotView.oneLine(pathOf(directory, name))
+                    + Printable.of(pathOf(directory, name))
                     + ": "
                     + e.detail());
             if (!MetadataClient.isRefusal(e)) {

@@ -2,7 +2,6 @@ package io.distfs.cli.command;
 
 import io.distfs.cli.place.MountedDirectory;
 import io.distfs.cli.view.DiffWriter;
-import io.distfs.cli.view.SnapshotView;
 import io.distfs.cli.view.Units;
 import io.distfs.client.admin.AdminSession;
 import io.distfs.client.admin.SnapshotClient;
@@ -15,6 +14,7 @@ import io.distfs.shared.error.Reasons;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.SnapshotInfo;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.inspect.Printable;
 import io.distfs.shared.key.Right;
 import io.distfs.shared.key.Scope;
 import java.io.IOException;
@@ -84,7 +84,7 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
     } catch (FsException e) {
       throw new IOException(
           "cannot restore "
-              + SnapshotView.oneLine(directory.path().resolve(part).normalize().toString())
+              + Printable.of(directory.path().resolve(part).normalize().toString())
               + ": "
               + e.detail(),
           e);

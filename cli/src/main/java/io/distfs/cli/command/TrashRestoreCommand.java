@@ -2,10 +2,10 @@ package io.distfs.cli.command;
 
 import io.distfs.cli.place.MountedDirectory;
 import io.distfs.cli.place.MountedTrash;
-import io.distfs.cli.view.SnapshotView;
 import io.distfs.cli.view.Units;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.FileName;
+import io.distfs.shared.inspect.Printable;
 import io.distfs.shared.message.TrashEntry;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -104,7 +104,7 @@ final class TrashRestoreCommand implements Callable<Integer> {
                     item.id(),
                     "removed",
                     item.removal().seconds())),
-        () -> SnapshotView.oneLine(restored.toString()) + "\n");
+        () -> Printable.of(restored.toString()) + "\n");
     return ExitCodes.OK;
   }
 
@@ -166,6 +166,6 @@ final class TrashRestoreCommand implements Callable<Integer> {
   }
 
   private IOException failure(String reason) {
-    return new IOException(SnapshotView.oneLine("cannot restore " + path + ": " + reason));
+    return new IOException(Printable.of("cannot restore " + path + ": " + reason));
   }
 }

@@ -89,7 +89,6 @@ final class TreeProgress implements TreeRestore.Listener {
 
   @Override
   public void failed(Difference entry, String reason) {
-    options.tell(
-        "distfs: cannot restore " + SnapshotView.oneLine(DiffWriter.path(entry)) + ": " + reason);
+    options.tell("distfs: cannot restore " + DiffWriter.text(entry) + ": " + reason);
   }
 }

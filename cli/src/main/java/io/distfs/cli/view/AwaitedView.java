@@ -1,5 +1,6 @@
 package io.distfs.cli.view;
 
+import io.distfs.shared.inspect.Printable;
 import io.distfs.shared.message.AwaitedMount;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -13,7 +14,7 @@ final class AwaitedView {
   /** One line, whatever its mount point is called. */
   static String text(AwaitedMount mount) {
     return "mount "
-        + name(mount).replaceAll("\\p{Cc}", "?")
+        + Printable.of(mount.name())
         + " (session "
         + mount.session()
         + ") unresponsive for "

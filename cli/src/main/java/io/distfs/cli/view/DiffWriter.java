@@ -1,6 +1,7 @@
 package io.distfs.cli.view;
 
 import io.distfs.client.tree.Difference;
+import io.distfs.shared.fs.FileName;
 import io.distfs.shared.json.JsonText;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
@@ -39,8 +40,12 @@ public final class DiffWriter {
         new BufferedOutputStream(new FileOutputStream(FileDescriptor.out)), format);
   }
 
-  /** The path for people and JSON: a directory ends in a slash. */
-  public static String path(Difference entry) {
+  /** The path for people: a directory ends in a slash. */
+  public static String text(Difference entry) {
+    return FileName.printable(entry.path()) + (entry.isDirectory() ? "/" : "");
+  }
+
+  private static String path(Difference entry) {
     return new String(entry.path(), StandardCharsets.UTF_8) + (entry.isDirectory() ? "/" : "");
   }
 
@@ -48,7 +53,7 @@ public final class DiffWriter {
   public void write(Difference entry) {
     try {
       switch (format) {
-        case TEXT -> print(entry.sign() + " " + SnapshotView.oneLine(path(entry)) + "\n");
+        case TEXT -> print(entry.sign() + " " + text(entry) + "\n");
         case JSON ->
             print(
                 (begun ? "," : JSON_HEAD)

@@ -3,6 +3,7 @@ package io.distfs.cli.view;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.SnapshotInfo;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.inspect.Printable;
 import io.distfs.shared.message.AwaitedMount;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneId;
@@ -31,22 +32,19 @@ public record SnapshotView(
     TextTable table = new TextTable("NAME", "CREATED", "HELD", "DIRECTORY");
     for (SnapshotInfo one : snapshots) {
       table.row(
-          oneLine(name(one.name())),
+          one.name().toString(),
           Units.time(one.created().seconds(), zone),
           Units.bytes(one.heldBytes()),
-          oneLine(directory(one)));
+          Printable.of(directory(one)));
     }
     StringBuilder text = new StringBuilder(table.render());
     for (SnapshotInfo one : snapshots) {
       for (AwaitedMount mount : unflushedOf(one)) {
         text.append(
-                oneLine(
+                Printable.of(
                     "%s of %s may lack the latest changes of mount %s (session %s)"
                         .formatted(
-                            name(one.name()),
-                            directory(one),
-                            AwaitedView.name(mount),
-                            mount.session())))
+                            one.name(), directory(one), AwaitedView.name(mount), mount.session())))
             .append('\n');
       }
     }
@@ -83,7 +81,7 @@ public record SnapshotView(
   /** The warning about a mount that did not flush before a snapshot. */
   public static String warning(AwaitedMount mount) {
     return "distfs: mount %s (session %s) is unresponsive; the snapshot may lack its latest changes"
-        .formatted(oneLine(AwaitedView.name(mount)), mount.session());
+        .formatted(Printable.of(AwaitedView.name(mount)), mount.session());
   }
 
   /** What the first snapshot after an upgrade waits for. */
@@ -94,11 +92,6 @@ public record SnapshotView(
   /** A name as it was typed. */
   public static String name(FileName name) {
     return new String(name.bytes(), StandardCharsets.UTF_8);
-  }
-
-  /** Text without the control characters that a terminal would act on. */
-  public static String oneLine(String text) {
-    return text.replaceAll("\\p{Cc}", "?");
   }
 
   private String directory(SnapshotInfo snapshot) {

@@ -1,5 +1,6 @@
 package io.distfs.cli.view;
 
+import io.distfs.shared.inspect.Printable;
 import io.distfs.shared.message.TrashEntry;
 import java.time.ZoneId;
 import java.util.LinkedHashMap;
@@ -32,7 +33,7 @@ public record TrashView(List<Row> rows, long pending) {
           row.entry.stored().inode().toString(),
           Units.time(row.seconds, zone),
           row.entry.bytes() < 0 ? "-" : Units.bytes(row.entry.bytes()),
-          SnapshotView.oneLine(row.path) + (row.isDirectory() ? "/" : ""));
+          Printable.of(row.path) + (row.isDirectory() ? "/" : ""));
     }
     return table.render();
   }

@@ -181,7 +181,7 @@ final class ClusterViewTest {
     List<ClusterState.Member> reports = List.of(report(ONE, 10), report(TWO, 10));
     ClusterView view = new ClusterView(new ClusterState(MAP, ONE, ONE, reports, local));
     assertThat(view.statusText())
-        .contains("awaited   mount x:/mnt/a?b (session 7) unresponsive for 6");
+        .contains("awaited   mount x:/mnt/a\\x0ab (session 7) unresponsive for 6");
     assertThat(view.statusJson())
         .containsEntry("healthy", true)
         .containsEntry(
@@ -229,7 +229,7 @@ final class ClusterViewTest {
     assertThat(new ClusterView(state).statusText())
         .contains(
             "leader    1 at 127.0.0.1:7401 (host a, domain rack)",
-            "server 2 at 127.0.0.1:7402 (host b?, domain rack) has not reported");
+            "server 2 at 127.0.0.1:7402 (host b\\x1b, domain rack) has not reported");
   }
 
   @Test

@@ -8,6 +8,7 @@ import io.distfs.shared.ClassArchive;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.error.Reasons;
+import io.distfs.shared.inspect.Printable;
 import io.distfs.shared.libc.Accounts;
 import io.distfs.shared.mount.LocalMount;
 import io.distfs.shared.mount.MountTable;
@@ -63,21 +64,17 @@ record Upgrade(Duration limit) {
       throw new FsException(Errno.EINVAL, "--upgrade must be run through the distfs-mount script");
     }
     try {
-      System.out.println(printable(point + ": " + RunningDaemon.upgrade(mount, launcher, limit)));
+      System.out.println(
+          Printable.of(point + ": " + RunningDaemon.upgrade(mount, launcher, limit)));
       ClassArchive.keep();
       return ExitCodes.OK;
     } catch (NotTakenOverException e) {
       System.err.println(
-          printable("distfs-mount: " + point + " was not taken over: " + e.getMessage()));
+          Printable.of("distfs-mount: " + point + " was not taken over: " + e.getMessage()));
       return ExitCodes.NOT_TAKEN_OVER;
     } catch (FsException e) {
-      System.err.println(printable("distfs-mount: " + point + ": " + e.detail()));
+      System.err.println(Printable.of("distfs-mount: " + point + ": " + e.detail()));
       return ExitCodes.of(e);
     }
-  }
-
-  /** The text may come from another user's daemon. */
-  private static String printable(String text) {
-    return text.replaceAll("\\p{Cc}", " ");
   }
 }

@@ -4,8 +4,12 @@ import io.distfs.shared.Supported;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.CharsetDecoder;
+import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.HexFormat;
 
 /**
  * One component of a path: 1..255 bytes, any but {@code '/'} and NUL, never "." or "..". Names are
@@ -15,6 +19,8 @@ import java.util.Arrays;
 public final class FileName implements Comparable<FileName> {
   /** NAME_MAX, limits.h. */
   public static final int BYTES_MAX = 255;
+
+  private static final HexFormat ESCAPES = HexFormat.of().withPrefix("\\x");
 
   private final byte[] bytes;
 
@@ -96,16 +102,33 @@ public final class FileName implements Comparable<FileName> {
         || (bytes.length == 2 && bytes[0] == '.' && bytes[1] == '.');
   }
 
-  /** Bytes of names and paths for people: printable ASCII as it is, others as {@code \xNN}. */
+  /**
+   * Bytes of names and paths for people, as one line: UTF-8 text, with invalid bytes and with
+   * control and bidirectional characters as {@code \xNN}. Text that it has escaped stays the same.
+   */
   public static String printable(byte[] bytes) {
+    CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
+    ByteBuffer in = ByteBuffer.wrap(bytes);
+    CharBuffer valid = CharBuffer.allocate(bytes.length);
     StringBuilder text = new StringBuilder(bytes.length);
-    for (byte b : bytes) {
-      if (b >= 0x20 && b < 0x7F && b != '\\') {
-        text.append((char) b);
-      } else {
-        text.append(String.format("\\x%02x", b & 0xFF));
+    while (in.hasRemaining()) {
+      CoderResult result = decoder.decode(in, valid.clear(), true);
+      valid.flip().codePoints().forEach(character -> append(text, character));
+      if (result.isError()) {
+        ESCAPES.formatHex(text, new byte[] {in.get()});
       }
     }
     return text.toString();
+  }
+
+  private static void append(StringBuilder text, int character) {
+    switch (Character.getType(character)) {
+      case Character.CONTROL,
+          Character.FORMAT,
+          Character.LINE_SEPARATOR,
+          Character.PARAGRAPH_SEPARATOR ->
+          ESCAPES.formatHex(text, Character.toString(character).getBytes(StandardCharsets.UTF_8));
+      default -> text.appendCodePoint(character);
+    }
   }
 }

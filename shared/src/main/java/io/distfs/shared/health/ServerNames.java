@@ -2,8 +2,10 @@ package io.distfs.shared.health;
 
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.cluster.ServerInfo;
+import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.ClusterState;
+import java.nio.charset.StandardCharsets;
 import java.util.StringJoiner;
 
 /** How messages name a server, so that an operator finds its machine. Immutable. */
@@ -39,6 +41,6 @@ public record ServerNames(ClusterState state) {
   }
 
   static String printable(String untrusted) {
-    return untrusted.replaceAll("[\\p{Cc}\\p{Cf}]", "?");
+    return FileName.printable(untrusted.getBytes(StandardCharsets.UTF_8));
   }
 }

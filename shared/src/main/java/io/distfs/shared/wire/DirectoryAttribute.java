@@ -2,6 +2,7 @@ package io.distfs.shared.wire;
 
 import io.distfs.shared.Supported;
 import io.distfs.shared.fs.ByteString;
+import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Query;
@@ -84,7 +85,7 @@ public final class DirectoryAttribute {
   /** The path of a directory from the filesystem's root, as one line of text. */
   public static String path(InodeId directory, Function<Query, Answer> leader) {
     ByteString path = ((Answer.Bytes) leader.apply(new Query.GetPath(directory))).bytes();
-    return new String(path.toByteArray(), StandardCharsets.UTF_8).replaceAll("\\p{Cc}", "?");
+    return FileName.printable(path.toByteArray());
   }
 
   /** The attribute's value. */

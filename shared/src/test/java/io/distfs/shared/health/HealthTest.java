@@ -172,7 +172,7 @@ class HealthTest {
     second = second.withProgram(new Program(9, "0.3.0"), null);
     assertThat(evaluate().text())
         .startsWith("health: critical\n\nSPACE_FULL")
-        .contains("about 10 min", "x:/a??b", "REPAIR_STALLED", "0.2.0, 0.3.0");
+        .contains("about 10 min", "x:/a\\x1b\\xe2\\x80\\xaeb", "REPAIR_STALLED", "0.2.0, 0.3.0");
     provoke(HealthCode.NO_LEADER);
     assertThat(evaluate().text()).contains("server 2 at host2:7400", "the voters are servers 2");
   }

@@ -118,7 +118,7 @@ final class SnapshotToolsIT {
             "M d/",
             "M d/e/big",
             "M d/hard",
-            "+ line?break",
+            "+ line\\x0abreak",
             "+ new/",
             "+ new/sub/",
             "+ new/sub/f",
