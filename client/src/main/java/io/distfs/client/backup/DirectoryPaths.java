@@ -44,7 +44,7 @@ final class DirectoryPaths implements AutoCloseable {
   }
 
   /** From the root. */
-  List<FileName> names(Item.Link entry) {
+  private List<FileName> names(Item.Link entry) {
     Deque<FileName> names = new ArrayDeque<>();
     for (Item.Link at = entry; at.parent() != Item.NO_PARENT; ) {
       names.push(at.name());

@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +40,7 @@ final class LocalTree implements TreeSink, AutoCloseable {
   private final Path path;
   private final BackupListener listener;
   private final InodeHandle top;
+  private final LocalDirectories opened;
   private final boolean wasEmpty;
 
   /** Directories, and the first names of files with several. */
@@ -53,12 +53,12 @@ final class LocalTree implements TreeSink, AutoCloseable {
   private final DiskMap directoryPositions = new DiskMap();
   private final DiskMap known = new DiskMap();
   private final Set<String> noticed = new HashSet<>();
-  private long directoryCount;
-  private Totals omitted = Totals.NONE;
-  private @Nullable Parent parent;
-  private @Nullable Writing writing;
 
-  private record Parent(long inode, InodeHandle handle) {}
+  /** Checked already; the entries of a directory follow each other. */
+  private long lastParent = Item.TOP;
+
+  private Totals omitted = Totals.NONE;
+  private @Nullable Writing writing;
 
   private record Writing(Item.Node node, InodeHandle handle) {}
 
@@ -75,6 +75,7 @@ final class LocalTree implements TreeSink, AutoCloseable {
           e);
     }
     top = InodeHandle.ofDirectory(path);
+    opened = new LocalDirectories(top, paths);
   }
 
   @Override
@@ -93,8 +94,11 @@ final class LocalTree implements TreeSink, AutoCloseable {
         created.put(key, 0);
       }
     }
+    if (isDirectory && isMade) {
+      opened.add(node.link());
+    }
     if (isDirectory && isMade && (wasEmpty || !isRoot)) {
-      directoryPositions.put(DiskMap.Key.of(directoryCount++), directories.end());
+      directoryPositions.put(DiskMap.Key.of(node.inode()), directories.end());
       directories.add(node);
     }
   }
@@ -156,7 +160,7 @@ final class LocalTree implements TreeSink, AutoCloseable {
             Totals.NONE.plusFile(0),
             () -> {
               requireCreated(link.inode(), "its other name was not created");
-              try (InodeHandle directory = openParent(first)) {
+              try (InodeHandle directory = parentOf(first).open(new byte[] {'.'})) {
                 parentOf(link).link(link.name().bytes(), directory, first.name().bytes());
               }
             });
@@ -190,39 +194,23 @@ final class LocalTree implements TreeSink, AutoCloseable {
     }
   }
 
-  /** The entries of a directory follow each other, so one handle is kept. */
   private InodeHandle parentOf(Item.Link entry) {
-    if (parent == null || parent.inode != entry.parent()) {
-      InodeHandle opened = openParent(entry);
-      if (parent != null) {
-        parent.handle.close();
-      }
-      parent = new Parent(entry.parent(), opened);
-    }
-    return parent.handle;
-  }
-
-  private InodeHandle openParent(Item.Link entry) {
-    var key = DiskMap.Key.of(entry.parent());
-    if (entry.parent() != Item.TOP) {
-      if (!known.contains(key) && !created.contains(key)) { // it was in a damaged tree object
-        top.makeDirectory(FileName.of(DirectoryPaths.substitute(entry.parent())).bytes());
+    long parent = entry.parent();
+    if (parent != Item.TOP && parent != lastParent) {
+      var key = DiskMap.Key.of(parent);
+      if (!known.contains(key)) { // it was in a damaged tree object
+        var substitute =
+            new Item.Link(Item.TOP, FileName.of(DirectoryPaths.substitute(parent)), parent);
+        top.makeDirectory(substitute.name().bytes());
+        known.put(key, 0);
         created.put(key, 0);
+        paths.add(substitute);
+        opened.add(substitute);
       }
-      requireCreated(entry.parent(), "its directory was not created");
+      requireCreated(parent, "its directory was not created");
+      lastParent = parent;
     }
-    List<FileName> names = paths.names(entry);
-    return open(names.subList(0, names.size() - 1));
-  }
-
-  private InodeHandle open(List<FileName> names) {
-    InodeHandle at = top.open(new byte[] {'.'});
-    for (FileName name : names) {
-      try (InodeHandle above = at) {
-        at = above.open(name.bytes());
-      }
-    }
-    return at;
+    return opened.open(parent);
   }
 
   /** The owner comes first, since a change of it removes set-ID bits and capabilities. */
@@ -272,17 +260,14 @@ final class LocalTree implements TreeSink, AutoCloseable {
    * files.
    */
   Totals finish(Totals intact) {
-    for (long index = directoryCount - 1; index >= 0; index--) {
-      Item.Node node = directories.from(directoryPositions.get(DiskMap.Key.of(index))).next();
-      boolean _ =
-          attempt(
-              node,
-              () -> {
-                try (InodeHandle directory = open(paths.names(node.link()))) {
-                  setAttributes(directory, node);
-                }
-              });
-    }
+    opened.innermostFirst(
+        inode -> {
+          long position = directoryPositions.get(DiskMap.Key.of(inode));
+          if (position != DiskMap.ABSENT) {
+            Item.Node node = directories.from(position).next();
+            boolean _ = attempt(node, () -> setAttributes(opened.openForLastTime(inode), node));
+          }
+        });
     top.syncFilesystem();
     return new Totals(
         Math.max(0, intact.files() - omitted.files()),
@@ -292,15 +277,13 @@ final class LocalTree implements TreeSink, AutoCloseable {
   @Override
   public void close() {
     try (top;
+        opened;
         paths;
         created;
         directories;
         directoryPositions;
         known) {
       discard();
-      if (parent != null) {
-        parent.handle.close();
-      }
     }
   }
 }

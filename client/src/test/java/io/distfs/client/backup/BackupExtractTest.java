@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermission;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -80,6 +81,35 @@ class BackupExtractTest {
     assertThat(target.resolve("new")).hasContent("new");
     assertThat(site.lost).hasSize(3);
     assertThat(Files.getPosixFilePermissions(target)).isEqualTo(before);
+  }
+
+  /** More levels than stay open, side by side. Paths of over 4 KiB would defeat the checks. */
+  @Test
+  void deepDirectoriesGetTheirEntriesAndAttributes() throws IOException {
+    int depth = 600;
+    extract(
+        writer -> {
+          for (long inode = 2; inode < 2 + 2 * depth; inode++) {
+            writer.add(
+                BackupFixture.node(
+                    Math.max(1, inode - 2),
+                    inode % 2 == 0 ? "a" : "b",
+                    inode,
+                    FileType.DIRECTORY,
+                    0));
+          }
+          BackupFixture.addFile(writer, 2L * depth, "f", 5000, "deep");
+        });
+
+    assertThat(site.lost).isEmpty();
+    assertThat(target.resolve("a/".repeat(depth) + "f")).hasContent("deep");
+    for (int level = 1; level <= depth; level++) {
+      for (int side = 0; side < 2; side++) {
+        Path directory = target.resolve(List.of("a/", "b/").get(side).repeat(level));
+        assertThat(Files.getLastModifiedTime(directory).toInstant().getEpochSecond())
+            .isEqualTo(1_000_000L + 2L * level + side);
+      }
+    }
   }
 
   @Test
