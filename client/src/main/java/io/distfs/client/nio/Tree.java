@@ -40,6 +40,9 @@ final class Tree {
   private final Permissions permissions;
   private final PathResolver resolver;
 
+  /** Programs that walk a tree give one path after another with the same beginning. */
+  private volatile @Nullable Entry latest;
+
   /** Work on a resolved path. It is repeated after ESTALE, as the kernel repeats a system call. */
   interface Work<T> {
     T on(Entry entry) throws IOException;
@@ -83,7 +86,13 @@ final class Tree {
   }
 
   <T> T at(DistfsPath path, boolean followsLinks, Work<T> work) throws IOException {
-    return retrying(path, null, () -> work.on(resolver.resolve(path.bytes(), followsLinks)));
+    return retrying(path, null, () -> work.on(resolve(path, followsLinks)));
+  }
+
+  private Entry resolve(DistfsPath path, boolean followsLinks) {
+    Entry entry = resolver.resolve(path.bytes(), followsLinks, latest);
+    latest = entry;
+    return entry;
   }
 
   void change(DistfsPath path, boolean followsLinks, Change change) throws IOException {
@@ -108,6 +117,7 @@ final class Tree {
         if (e.errno() != Errno.ESTALE || tries == TRIES_MAX) {
           throw Failures.of(e, path.toString(), other == null ? null : other.toString());
         }
+        latest = null;
       }
     }
   }

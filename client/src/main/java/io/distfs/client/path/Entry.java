@@ -10,16 +10,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * Where a path ends. All its directories exist. Immutable.
  *
- * @param parent the directory in which the last name was looked up
+ * @param way the directories from the root to the {@link #parent}
  * @param name null for the root, and for a path that ends in "." or ".."
  * @param found null if the directory has no such name
  * @param realPath the names from the root, without dots or followed links
  */
 public record Entry(
-    Attributes parent,
+    List<Attributes> way,
     @Nullable FileName name,
     @Nullable Attributes found,
     List<FileName> realPath) {
+  /** The directory in which the last name was looked up. */
+  public Attributes parent() {
+    return way.getLast();
+  }
+
   /** The inode. ENOENT. */
   public Attributes existing() {
     if (found == null) {

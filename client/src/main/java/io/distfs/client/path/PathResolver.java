@@ -1,5 +1,7 @@
 package io.distfs.client.path;
 
+import static java.util.Collections.unmodifiableList;
+
 import io.distfs.client.vfs.Vfs;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -7,8 +9,10 @@ import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.FileType;
+import io.distfs.shared.fs.SnapshotInfo;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
@@ -46,9 +50,22 @@ public final class PathResolver {
 
   /** ENOENT and ENOTDIR for a directory on the way; ELOOP, ENAMETOOLONG. */
   public Entry resolve(ByteString path, boolean followsLast) {
-    Deque<ByteString> left = new ArrayDeque<>(split(path));
+    return resolve(path, followsLast, null);
+  }
+
+  /**
+   * The same, without lookups and permission checks as far as the path follows an earlier one
+   * through directories that have not changed. For a client with leases.
+   */
+  public Entry resolve(ByteString path, boolean followsLast, @Nullable Entry earlier) {
     List<Attributes> way = new ArrayList<>(List.of(vfs.getAttributes(vfs.root())));
     List<FileName> names = new ArrayList<>();
+    int from = 0;
+    if (earlier != null) {
+      from = follow(earlier, path.toByteArray(), way);
+      names.addAll(earlier.realPath().subList(0, way.size() - 1));
+    }
+    Deque<ByteString> left = new ArrayDeque<>(split(path.slice(from, path.length())));
     int links = 0;
     while (!left.isEmpty()) {
       ByteString step = left.removeFirst();
@@ -67,12 +84,41 @@ public final class PathResolver {
         }
         names.add(name);
         if (next == null || left.isEmpty()) {
-          return new Entry(here, name, next, List.copyOf(names));
+          return new Entry(unmodifiableList(way), name, next, List.copyOf(names));
         }
         way.add(next);
       }
     }
-    return new Entry(way.getLast(), null, way.getLast(), List.copyOf(names));
+    return new Entry(unmodifiableList(way), null, way.getLast(), List.copyOf(names));
+  }
+
+  /**
+   * Extends the way, and returns the offset of the rest of the path. Every change of an entry, a
+   * mode or an ACL gives its directory another version; only {@code .snapshots} does not.
+   */
+  private int follow(Entry earlier, byte[] path, List<Attributes> way) {
+    int from = 0;
+    for (int depth = 1; depth < earlier.way().size(); depth++) {
+      FileName name = earlier.realPath().get(depth - 1);
+      int start = from < path.length && path[from] == '/' ? from + 1 : from;
+      int end = start + name.length();
+      if (end + 1 >= path.length
+          || path[end] != '/'
+          || !Arrays.equals(path, start, end, name.bytes(), 0, name.length())
+          || name.equals(SnapshotInfo.DIRECTORY_NAME)
+          || !isUnchanged(earlier.way().get(depth - 1), way.getLast())) {
+        break;
+      }
+      way.add(vfs.getAttributes(earlier.way().get(depth).inode()));
+      from = end;
+    }
+    return from;
+  }
+
+  /** The version of a predicted change that was lost is used again, but not its time. */
+  private static boolean isUnchanged(Attributes before, Attributes now) {
+    return before.version() == now.version()
+        && before.times().ctime().compareTo(now.times().ctime()) == 0;
   }
 
   private Attributes searched(Attributes directory) {

@@ -120,6 +120,20 @@ class ProviderTest {
   }
 
   @Test
+  void aPathIsResolvedAnewWhenAnAncestorHasMoved() throws IOException {
+    Path file =
+        Files.writeString(Files.createDirectories(here.resolve("a/b/c")).resolve("f"), "old");
+    assertThat(Files.readString(file)).isEqualTo("old");
+
+    Files.move(there.resolve("a/b"), there.resolve("a/former"));
+    assertThat(Files.exists(file)).isFalse();
+    Files.writeString(Files.createDirectories(there.resolve("a/b/c")).resolve("f"), "new");
+    assertThat(Files.readString(file)).isEqualTo("new");
+    Files.move(here.resolve("a"), here.resolve("moved"));
+    assertThat(Files.exists(file)).isFalse();
+  }
+
+  @Test
   void appendsOfTwoClientsDoNotOverlap() throws IOException {
     try (FileChannel one = FileChannel.open(here.resolve("log"), CREATE, APPEND);
         FileChannel two = FileChannel.open(there.resolve("log"), APPEND)) {
