@@ -55,9 +55,12 @@ class RowCountTest {
       stated.add(kind(cost.request()).getClass());
     }
 
-    assertThat(Stream.of(Mutation.class, Query.class).flatMap(RowCountTest::kinds))
-        .as("the kinds; add new ones to MutationCosts or QueryCosts")
-        .isSubsetOf(stated);
+    assertThat(
+            Stream.of(Mutation.class, Query.class)
+                .flatMap(RowCountTest::kinds)
+                .filter(kind -> !stated.contains(kind)))
+        .as("the kinds that MutationCosts and QueryCosts lack")
+        .isEmpty();
   }
 
   /** A mutation that only wraps a sealed type has the kinds of that type. */
