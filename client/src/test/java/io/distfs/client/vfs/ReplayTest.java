@@ -312,27 +312,28 @@ final class ReplayTest {
   }
 
   @Test
-  void aRecordThatKillsTwoSuccessorsIsRescuedWithAllAfterIt() throws IOException {
+  void afterOneDeathInAReplayEachRecordIsTriedAlone() {
+    save("new", SMALL);
+    rename("old", "moved");
+    long renamed = changeOf(Mutation.Rename.class).position();
+    MemoryJournal left = journal.copy();
+    left.put(new ReplayRecord.Attempt(changeOf(Mutation.MakeNode.class).position(), false));
+    List<StateRecord> written = new CopyOnWriteArrayList<>();
+    left.onPut = written::add;
+
+    var _ = succeed(left);
+
+    assertNothingIsLost();
+    assertThat(written).contains(new ReplayRecord.Attempt(renamed, true));
+  }
+
+  @Test
+  void aRecordThatHasKilledTwoSuccessorsIsRescuedWithAllAfterIt() throws IOException {
     save("before", SMALL);
     rename("old", "moved");
     save("after", OTHER);
-    long fatal = changeOf(Mutation.Rename.class).position();
-    for (int deaths = 0; deaths < 2; deaths++) {
-      List<MemoryJournal> moments = new CopyOnWriteArrayList<>();
-      MemoryJournal next = journal.copy();
-      next.onPut =
-          record -> {
-            if (record instanceof ReplayRecord.Attempt attempt
-                && (!attempt.isSecond() || attempt.position() == fatal)) {
-              moments.add(next.copy());
-              throw new InternalError("the daemon dies");
-            }
-          };
-      var _ = succeed(next);
-      await().until(() -> !moments.isEmpty());
-      daemon.leave();
-      journal = moments.getFirst();
-    }
+    journal = journal.copy();
+    journal.put(new ReplayRecord.Attempt(changeOf(Mutation.Rename.class).position(), true));
 
     survive(End.DAEMON, _ -> {});
 
