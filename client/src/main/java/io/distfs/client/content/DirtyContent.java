@@ -168,7 +168,12 @@ final class DirtyContent {
       records.written(
           writing.session(),
           new ReplayRecord.DirtyFile(
-              inode, known == null ? 0 : known.version(), size, mtime, ctime),
+              inode,
+              known == null ? 0 : known.version(),
+              size,
+              mtime,
+              ctime,
+              known == null ? null : known.uid()),
           buffer.within(from, to),
           appending
               ? new ChunkRecords.Appended(

@@ -143,7 +143,8 @@ public final class ChangeJournal {
         () -> {
           DirtyFile file = records.file(inode);
           if (file != null) {
-            records.put(new DirtyFile(inode, file.version(), file.size(), mtime, ctime));
+            records.put(
+                new DirtyFile(inode, file.version(), file.size(), mtime, ctime, file.owner()));
           }
         });
   }
@@ -304,7 +305,14 @@ public final class ChangeJournal {
   private void learn(Attributes changed) {
     DirtyFile file = records.file(changed.inode());
     if (file != null && changed.version() > file.version()) {
-      records.put(file.withVersion(changed.version()));
+      records.put(
+          new DirtyFile(
+              file.inode(),
+              changed.version(),
+              file.size(),
+              file.mtime(),
+              file.ctime(),
+              changed.uid()));
     }
   }
 

@@ -100,8 +100,15 @@ public sealed interface ReplayRecord extends StateRecord {
    * @param version what the inode has once every {@link Change} is applied, unless another client
    *     has changed it; lower in case of doubt
    * @param size as its writer saw it
+   * @param owner who may read what is rescued of it, if that is known
    */
-  record DirtyFile(InodeId inode, long version, long size, Timestamp mtime, Timestamp ctime)
+  record DirtyFile(
+      InodeId inode,
+      long version,
+      long size,
+      Timestamp mtime,
+      Timestamp ctime,
+      @Nullable Integer owner)
       implements ReplayRecord {
     /** The key of such a record. */
     public static Key key(InodeId inode) {
@@ -114,7 +121,7 @@ public sealed interface ReplayRecord extends StateRecord {
     }
 
     DirtyFile withVersion(long newer) {
-      return new DirtyFile(inode, newer, size, mtime, ctime);
+      return new DirtyFile(inode, newer, size, mtime, ctime, owner);
     }
   }
 

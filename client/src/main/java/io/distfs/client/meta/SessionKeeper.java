@@ -25,6 +25,7 @@ import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.NotLeaderException;
 import java.time.Duration;
 import java.util.UUID;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
@@ -332,7 +333,11 @@ final class SessionKeeper {
     }
     if (wasAlive) {
       LOG.error("session {} is lost: {}", session.id(), reason);
-      parts.background().execute(() -> handleLoss(session));
+      try {
+        parts.background().execute(() -> handleLoss(session));
+      } catch (RejectedExecutionException _) { // the client is closing, and waits for the rescue
+        handleLoss(session);
+      }
     } else if (isReplayed) {
       replays.open();
     }

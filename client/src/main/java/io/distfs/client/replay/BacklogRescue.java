@@ -72,6 +72,7 @@ record BacklogRescue(FileServices files, DirtyOutcomes outcomes) {
         places,
         Payload.of(files.transfer().bytesOf(step.entries())),
         true,
-        null);
+        null,
+        file == null ? null : file.owner());
   }
 }

@@ -183,13 +183,17 @@ final class Delivery {
     if (last == Errno.OK) {
       return;
     }
-    Step failed = batch.get(outcomes.size() - 1);
-    if (last != Errno.ESTALE || !setsOnlyDirectoryTimes(failed)) {
+    List<Step> rest = batch.subList(outcomes.size() - 1, batch.size());
+    rest.forEach(versions::retreat);
+    rest.reversed().forEach(steps::addFirst);
+    // The leader checks a scoped key before the command, so only a first step has had its chance.
+    if (outcomes.size() > 1) {
+      return;
+    }
+    if (last != Errno.ESTALE || !setsOnlyDirectoryTimes(steps.element())) {
       throw new FsException(last, "the next one conflicts with a later change, or is refused");
     }
-    superseded.accept(failed);
-    batch.subList(outcomes.size() - 1, batch.size()).forEach(versions::retreat);
-    batch.subList(outcomes.size(), batch.size()).reversed().forEach(steps::addFirst);
+    superseded.accept(steps.remove());
   }
 
   private Mutation checked(List<Step> batch, List<List<InodeVersion>> unchanged) {

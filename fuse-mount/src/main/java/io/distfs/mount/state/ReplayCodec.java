@@ -58,6 +58,7 @@ final class ReplayCodec implements RecordSlots.Format {
   private static final int SLOT_BYTES_MIN = 128;
   private static final int LIST_MAX = 0xFFFF;
 
+  private static final Codec<Integer> OWNER = Codec.of(WireWriter::i32, WireReader::i32);
   private static final Codec<List<Long>> POSITIONS = list16("positions", LIST_MAX, I64);
 
   private static final Codec<List<Attributes>> ATTRIBUTES =
@@ -204,7 +205,8 @@ final class ReplayCodec implements RecordSlots.Format {
         io.i64(DirtyFile::version),
         io.i64(DirtyFile::size),
         io.field(TIME, DirtyFile::mtime),
-        io.field(TIME, DirtyFile::ctime));
+        io.field(TIME, DirtyFile::ctime),
+        io.optional("owner", OWNER, DirtyFile::owner));
   }
 
   private static Sent sent(FieldIo<Sent> io) {
