@@ -58,6 +58,7 @@ final class ResentRequests {
           Opcodes.SETLK,
           Opcodes.SETLKW,
           Opcodes.SETATTR,
+          Opcodes.SYNCFS, // sync(2) would ignore the error, and return with changes unsent
           Opcodes.DESTROY,
           Opcodes.INTERRUPT ->
           true;

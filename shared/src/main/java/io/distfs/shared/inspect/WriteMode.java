@@ -6,7 +6,7 @@ package io.distfs.shared.inspect;
  * @param reason a clause for people, such as "the mount has no keeper"
  */
 public record WriteMode(boolean writesBehind, String reason) {
-  /** As in "write-behind is off: the mount has no keeper", from "off" on. */
+  /** For example "off: the mount has no keeper". */
   public String text() {
     return (writesBehind ? "on: " : "off: ") + Printable.of(reason);
   }

@@ -94,6 +94,26 @@ final class WriteModeIT {
   }
 
   @Test
+  void syncfsOutlastsTheDaemonThatHoldsIt() {
+    run(
+        """
+        start
+        exec 4>"mnt/$NAME" 5<mnt
+        echo first >&4
+        kill -STOP "$SERVER"
+        echo second >&4
+        python3 -c 'import ctypes; assert ctypes.CDLL(None).syncfs(5) == 0' &
+        is_held() { grep -qsE '^(306|267) ' "/proc/$1/syscall"; }
+        eventually is_held $!
+        crash
+        kill -CONT "$SERVER"
+        wait $!
+        exec 4>&- 5<&-
+        test "$(xargs <"$OBSERVER/$NAME")" = 'first second'
+        """);
+  }
+
+  @Test
   void aMountThatGetsNoLoopDeviceWaitsAlsoAfterATakeOver() {
     run(
         """
