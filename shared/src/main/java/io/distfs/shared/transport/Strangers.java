@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * Places for connections whose key the cluster does not know, or not yet: few, so that they cost a
  * bounded amount of memory, and none that a server of the cluster needs, or a machine that has
  * proved its key before. Thread-safe.
+ *
+ * <p>Many clients may share an address, and connect at the same moment. An address that has proved
+ * a key therefore gets places beyond its own, from a pool that no address depends on.
  */
 final class Strangers {
   /** From one address. */
@@ -31,7 +34,9 @@ final class Strangers {
   private enum Origin {
     SERVER,
     FAMILIAR,
-    UNKNOWN
+    UNKNOWN,
+    /** Familiar, and beyond {@link Strangers#FROM_ONE_MAX}. */
+    CROWDED
   }
 
   private final Supplier<Set<InetAddress>> servers;
@@ -54,17 +59,26 @@ final class Strangers {
       Origin origin =
           isServers ? Origin.SERVER : familiar.contains(from) ? Origin.FAMILIAR : Origin.UNKNOWN;
       int before = taken.getOrDefault(from, 0);
-      if (before >= FROM_ONE_MAX || takenInAll.getOrDefault(origin, 0) >= MAX) {
+      if (before >= FROM_ONE_MAX && familiar.contains(from)) {
+        origin = Origin.CROWDED;
+      } else if (before >= FROM_ONE_MAX) {
         return null;
       }
-      taken.put(from, before + 1);
+      if (takenInAll.getOrDefault(origin, 0) >= MAX) {
+        return null;
+      }
+      if (origin != Origin.CROWDED) {
+        taken.put(from, before + 1);
+      }
       takenInAll.merge(origin, 1, Integer::sum);
       return new Place(from, origin);
     }
   }
 
   private synchronized void leave(InetAddress from, Origin origin) {
-    taken.computeIfPresent(from, (address, places) -> places == 1 ? null : places - 1);
+    if (origin != Origin.CROWDED) {
+      taken.computeIfPresent(from, (address, places) -> places == 1 ? null : places - 1);
+    }
     takenInAll.merge(origin, -1, Integer::sum);
   }
 

@@ -71,6 +71,22 @@ class StrangersTest {
     assertThat(strangers.enter(longAgo)).isNull();
   }
 
+  @Test
+  void clientsThatShareAProvenAddressConnectAtOnceAndKeepNoOtherAddressOut() {
+    InetAddress shared = address(3, 1);
+    InetAddress mount = address(3, 2);
+    prove(shared);
+    prove(mount);
+    List<Strangers.Place> places = new ArrayList<>();
+    for (int i = 0; i < Strangers.FROM_ONE_MAX + Strangers.MAX; i++) {
+      places.add(Objects.requireNonNull(strangers.enter(shared), "place " + i));
+    }
+    assertThat(strangers.enter(shared)).isNull();
+    fill(mount);
+    places.getLast().leave();
+    assertThat(strangers.enter(shared)).isNotNull();
+  }
+
   private void prove(InetAddress from) {
     Objects.requireNonNull(strangers.enter(from)).leaveAsKnown();
   }
