@@ -1,5 +1,6 @@
 package io.distfs.client.meta;
 
+import io.distfs.client.call.Cancellation;
 import io.distfs.client.call.ConcurrencyLimit;
 import io.distfs.client.call.MetaCalls;
 import io.distfs.client.call.Waiting;
@@ -14,6 +15,7 @@ import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.transport.NotLeaderException;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 
 /** Brings questions to whoever leads, and their answers back. Thread-safe. */
 final class Questions {
@@ -22,6 +24,11 @@ final class Questions {
 
   /** Longer than a leader keeps a query queued, so that it serves none that was given up. */
   private static final Duration REPEAT_LIMIT = Duration.ofSeconds(6);
+
+  private static final Duration CALLER_CHECK_PERIOD = Duration.ofMillis(500);
+
+  /** Past the deadline, so that the call's own failure is the one that is reported. */
+  private static final Duration GRACE = Duration.ofMillis(500);
 
   private static final int BACKOFF_MILLIS_FIRST = 10;
   private static final int BACKOFF_MILLIS_MAX = 200;
@@ -63,12 +70,7 @@ final class Questions {
           Duration limit =
               end.leftAtMost(
                   leaders.timeout(leader, leader.equals(slow) ? REPEAT_LIMIT : ATTEMPT_LIMIT));
-          // A large response outlasts the attempt's limit as long as it keeps arriving.
-          Answer answer =
-              Waiting.on(
-                  calls.query(leader, query, limit),
-                  end.leftAtMost(deadline).plusMillis(500),
-                  "query");
+          Answer answer = await(query, calls.query(leader, query, limit), end);
           if (answer instanceof Answer.Refused refused) {
             throw new FsException(refused.errno(), describe(query));
           }
@@ -80,6 +82,7 @@ final class Questions {
           if (!Retry.isWorthwhile(e.errno())) {
             throw e;
           }
+          requireCaller(query);
           leaders.failed(leader, e);
           slow = e.errno() == Errno.ETIMEDOUT ? leader : slow;
           failure = e;
@@ -93,6 +96,35 @@ final class Questions {
       }
       Waiting.pause(end.leftAtMost(Duration.ofMillis(backoffMillis)));
       backoffMillis = Math.min(BACKOFF_MILLIS_MAX, 2 * backoffMillis);
+    }
+  }
+
+  /**
+   * A call outlasts its limit while the server reports progress or the response keeps arriving. So
+   * the server has to be told when the wait ends before the call.
+   */
+  private Answer await(Query query, CompletableFuture<Answer> call, Deadline end) {
+    try {
+      Duration left = end.left().plus(GRACE);
+      while (left.compareTo(CALLER_CHECK_PERIOD) > 0
+          && !Waiting.endsWithin(call, CALLER_CHECK_PERIOD)) {
+        requireCaller(query);
+        left = left.minus(CALLER_CHECK_PERIOD);
+      }
+      return Waiting.on(call, left, "query");
+    } finally {
+      if (!call.isDone()) {
+        call.cancel(false);
+      }
+    }
+  }
+
+  /** Other queries may serve a flush, which has to outlive its killed caller. */
+  private static void requireCaller(Query query) {
+    if (query instanceof Query.Lookup
+        || query instanceof Query.ReadDirectory
+        || query instanceof Query.ReadDirectories) {
+      Cancellation.check();
     }
   }
 

@@ -3,11 +3,11 @@ package io.distfs.server.access;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.transport.ErrorResponses;
+import io.distfs.shared.transport.ForwardingResponder;
 import io.distfs.shared.transport.Payload;
 import io.distfs.shared.transport.Responder;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param copies whether that lies on the heap, even if the stored bytes are mapped
  */
 record SliceResponder(Responder target, int responseBytes, boolean copies, Transform transform)
-    implements Responder {
+    implements ForwardingResponder {
 
   /** A header, and views that stay valid as long as the stored bytes do. */
   record Response(ByteBuffer header, List<ByteBuffer> views) {}
@@ -56,20 +56,5 @@ record SliceResponder(Responder target, int responseBytes, boolean copies, Trans
   @Override
   public void redirect(@Nullable ServerId leader) {
     target.redirect(leader);
-  }
-
-  @Override
-  public void afterArrivals(Runnable task) {
-    target.afterArrivals(task);
-  }
-
-  @Override
-  public void reportProgressWhile(BooleanSupplier advancing) {
-    target.reportProgressWhile(advancing);
-  }
-
-  @Override
-  public void afterWhile(long nanos, Runnable task) {
-    target.afterWhile(nanos, task);
   }
 }

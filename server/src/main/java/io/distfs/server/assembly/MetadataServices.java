@@ -181,6 +181,7 @@ public final class MetadataServices {
             core.pools().verifier(),
             () -> core.parts().grantPolicy(new FairGrantPolicy()));
     services.inspect.exportTo(core.metrics());
+    services.queries.exportTo(core.metrics());
     services.scopes.denials().exportTo(core.metrics());
     services.verify.takeTurnsAs(core.id());
     core.tasks().exportReads("state-check", services.verify.reads());

@@ -71,7 +71,7 @@ public final class InspectService {
     this.watch = watch;
     this.sessions = sessions;
     this.leases = manager.inspection();
-    this.gate = context.newReadGate(context.readers());
+    this.gate = context.newQueryGate();
   }
 
   /** Exports what the mounts report. */

@@ -60,7 +60,7 @@ public final class MutationService {
     this.scopes = parts.scopes();
   }
 
-  /** {@code MUTATE}: into the log, in the order of arrival. */
+  /** {@code MUTATE}: into the log, in its session's order. */
   public void mutate(Command command, Call<Outcome> call) {
     mutate(command, call, false);
   }

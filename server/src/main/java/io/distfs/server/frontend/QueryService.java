@@ -3,15 +3,16 @@ package io.distfs.server.frontend;
 import io.distfs.rules.query.NamespaceReader;
 import io.distfs.rules.query.ReachCache;
 import io.distfs.rules.query.Space;
-import io.distfs.rules.query.StateFacts;
 import io.distfs.rules.row.MetaStore;
 import io.distfs.server.access.ScopeChecks;
 import io.distfs.server.lease.LeaseManager;
 import io.distfs.server.lease.ReadSet;
 import io.distfs.server.lock.LockAdmission;
 import io.distfs.server.metadata.MetadataContext;
+import io.distfs.server.metadata.Read;
 import io.distfs.server.metadata.ReadGate;
 import io.distfs.server.metadata.ReadOnlyGuard;
+import io.distfs.server.metadata.RunningQueries;
 import io.distfs.server.session.SessionService;
 import io.distfs.server.space.SpaceAdmission;
 import io.distfs.shared.id.InodeId;
@@ -21,9 +22,11 @@ import io.distfs.shared.message.Generation;
 import io.distfs.shared.message.LeasedQuery;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.message.QueryFootprint;
+import io.distfs.shared.metrics.Metrics;
 import io.distfs.shared.route.Call;
 import io.distfs.shared.transport.Request;
 import java.util.List;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +38,7 @@ public final class QueryService {
   private static final Space NO_SPACE = new Space(0, 0);
 
   private final ReadGate gate;
+  private final RunningQueries running;
   private final LeaseManager leases;
   private final SpaceAdmission space;
   private final LockAdmission locks;
@@ -52,12 +56,18 @@ public final class QueryService {
 
   /** A service over these parts, which stay the caller's. */
   public QueryService(MetadataContext context, Parts parts) {
-    this.gate = context.newReadGate(context.readers());
+    this.gate = context.newQueryGate();
+    this.running = new RunningQueries(gate);
     this.leases = parts.leases();
     this.space = parts.space();
     this.locks = parts.locks();
     this.sessions = parts.sessions();
     this.scopes = parts.scopes();
+  }
+
+  /** Exports the queue of queries. */
+  public void exportTo(Metrics metrics) {
+    gate.exportTo(metrics, "query");
   }
 
   /** {@code QUERY}: from a snapshot taken after a read barrier. */
@@ -118,14 +128,10 @@ public final class QueryService {
    */
   private void read(
       LeasedQuery request, Call<?> call, Replier replier, int rounds, boolean skipsBarrier) {
-    ReadGate.Read attempt =
-        (snapshot, to) -> {
-          Answer answer =
-              scopes.answer(
-                  call.request(), request.query(), snapshot, query -> answer(query, snapshot));
+    ObjLongConsumer<Answer> respond =
+        (answer, index) -> {
           List<InodeId> inodes = List.copyOf(QueryFootprint.of(request.query()).leasable(answer));
-          ReadSet readSet =
-              new ReadSet(request.session(), inodes, new StateFacts(snapshot).appliedIndex());
+          ReadSet readSet = new ReadSet(request.session(), inodes, index);
           Query needed = withoutPrefetch(request.query());
           if (needed != null && leases.hasLateWriter(readSet.session(), inodes)) {
             // A prefetch is no reason to wait for an unresponsive mount, or to end its session.
@@ -138,7 +144,7 @@ public final class QueryService {
             return;
           }
           Runnable again = () -> read(request, call, replier, rounds - 1, false);
-          if (rounds > 0 && leases.queries().hold(readSet, to, again)) {
+          if (rounds > 0 && leases.queries().hold(readSet, call.responder(), again)) {
             return;
           }
           if (skipsBarrier
@@ -148,6 +154,14 @@ public final class QueryService {
             replier.reply(answer, readSet);
           }
         };
+    Read attempt =
+        running.read(
+            request.query(),
+            call.responder(),
+            snapshot ->
+                scopes.answer(
+                    call.request(), request.query(), snapshot, query -> answer(query, snapshot)),
+            respond);
     if (skipsBarrier) {
       gate.bypass(attempt, call.responder());
     } else {

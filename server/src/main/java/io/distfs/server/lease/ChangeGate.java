@@ -4,14 +4,17 @@ import io.distfs.server.metadata.AdmittedCommand;
 import io.distfs.server.metadata.Batcher;
 import io.distfs.server.metadata.MetadataContext;
 import io.distfs.server.metadata.MetadataState;
+import io.distfs.server.metadata.Placement;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.AwaitLease.Wanted;
+import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.MutationKind;
 import io.distfs.shared.transport.Responder;
+import io.distfs.shared.wire.CommandCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -83,7 +86,7 @@ public final class ChangeGate {
     if (waiting.hasLane(lane) || !pass(command)) {
       int position = waiting.add(lane, command);
       if (position == WaitQueue.FULL) {
-        command.refused(
+        command.rejected(
             Errno.EAGAIN, WAITING_MAX + " commands wait for leases of others; try again");
       }
       if (position <= 1) { // otherwise the command before it has requested a round
@@ -99,7 +102,7 @@ public final class ChangeGate {
     }
     Footprint footprint = command.footprint();
     if (!footprint.affectsLeases() || command.countIn(leases.countUntracked())) {
-      batcher.submit(command.bytes(), footprint.cost().cuts(), command);
+      batcher.submit(command.bytes(), command.placement(), command);
       command.propose();
       return true;
     }
@@ -140,7 +143,7 @@ public final class ChangeGate {
     if (!footprint.removed().isEmpty()) {
       command.countIn(leases.countUncertain());
     }
-    batcher.submit(command.bytes(), footprint.cost().cuts(), command);
+    batcher.submit(command.bytes(), command.placement(), command);
     return true;
   }
 
@@ -205,11 +208,12 @@ public final class ChangeGate {
   private boolean giveUp(PendingCommand command) {
     long waited = nanoClock.getAsLong() - command.sinceNanos();
     if (command.isLeased() && waited >= DEFER_NANOS) {
-      batcher.submit(command.defer(touched(command.footprint())), 0, command);
+      Command filler = command.defer(touched(command.footprint()));
+      batcher.submit(CommandCodec.encode(filler), Placement.of(filler, 0), command);
       command.propose();
     } else if (command.session().equals(SessionId.SYSTEM)
         && (waited >= SYSTEM_WAIT_NANOS_MAX || meetsLateWriter(command))) {
-      command.refused(Errno.EBUSY, "a mount has not released its leases");
+      command.rejected(Errno.EBUSY, "a mount has not released its leases");
     } else {
       return false;
     }

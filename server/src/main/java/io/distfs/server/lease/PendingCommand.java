@@ -1,6 +1,7 @@
 package io.distfs.server.lease;
 
 import io.distfs.server.metadata.AdmittedCommand;
+import io.distfs.server.metadata.Placement;
 import io.distfs.server.metadata.ReadOnlyGuard;
 import io.distfs.server.metadata.Waiter;
 import io.distfs.shared.error.Errno;
@@ -15,12 +16,13 @@ import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.transport.Payload;
 import io.distfs.shared.transport.Responder;
-import io.distfs.shared.wire.CommandCodec;
 import io.distfs.shared.wire.LeaseCodec;
 import io.distfs.shared.wire.OutcomeCodec;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +30,12 @@ import org.jspecify.annotations.Nullable;
  * it is submitted to the log.
  */
 final class PendingCommand implements Waiter {
+  /**
+   * A client whose command finds a queue full resends all its open ones at once. The delay lets the
+   * queued ones be applied first, and limits what the resending adds to the load.
+   */
+  private static final long REFUSAL_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
   private final AdmittedCommand admitted;
   private final Command command;
   private final Footprint footprint;
@@ -79,6 +87,10 @@ final class PendingCommand implements Waiter {
     return admitted.bytes();
   }
 
+  Placement placement() {
+    return Placement.of(asLogged(), footprint.cost().cuts());
+  }
+
   boolean isLeased() {
     return isLeased;
   }
@@ -102,9 +114,9 @@ final class PendingCommand implements Waiter {
   }
 
   /** Returns what is logged in the command's place, so that its session's later ones can follow. */
-  ByteBuffer defer(List<Wanted> touched) {
+  Command defer(List<Wanted> touched) {
     deferredFor = touched.stream().distinct().limit(AwaitLease.WANTED_MAX).toList();
-    return CommandCodec.encode(with(new Mutation.NotYet()));
+    return with(new Mutation.NotYet());
   }
 
   void admitted(CommandCompletion.Admission as) {
@@ -167,11 +179,16 @@ final class PendingCommand implements Waiter {
 
   @Override
   public void refused(Errno errno, String message) {
-    if (proposal == null) {
-      countOut(); // it was never queued; otherwise it may be in the log all the same
-    }
-    completion.inDoubt(admission);
+    completion.inDoubt(admission); // it may be in the log all the same, so it stays counted
     responder.fail(errno, message);
+  }
+
+  @Override
+  public void rejected(Errno errno, String message) {
+    countOut();
+    completion.withdrawn(admission);
+    Responder to = responder; // the task must not keep the command in memory
+    to.afterWhile(REFUSAL_DELAY_NANOS, () -> to.fail(errno, message));
   }
 
   @Override
@@ -198,5 +215,10 @@ final class PendingCommand implements Waiter {
   @Override
   public void afterWhile(long nanos, Runnable task) {
     responder.afterWhile(nanos, task);
+  }
+
+  @Override
+  public void reportProgressWhile(BooleanSupplier advancing) {
+    responder.reportProgressWhile(advancing);
   }
 }

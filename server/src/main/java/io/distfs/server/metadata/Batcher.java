@@ -16,7 +16,6 @@ import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.NotLeaderException;
 import io.distfs.shared.wire.CommandCodec;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -32,12 +31,16 @@ import org.slf4j.LoggerFactory;
  * into the next, once its {@link Companions} are there. When none is in flight, all commands that
  * have arrived in one go share the first entry. Thread-safe; never blocks.
  *
- * <p>Commands are applied in the order of {@link #submit}. The outcomes of one entry are told in
- * the same order, on the thread that applied it, after the next entry was proposed if that is due.
+ * <p>Sessions get equal shares of the entries and of the queue. Commands are applied in the order
+ * of {@link #submit} as far as their {@link Placement} says. The outcomes of one entry are told in
+ * its order, on the thread that applied it, after the next entry was proposed if that is due.
  */
 public final class Batcher {
-  /** Most commands in one entry. */
-  static final int ENTRY_COMMANDS_MAX = 4096;
+  /**
+   * Most commands, or parts of batches, in one entry. A light session waits for the entry in flight
+   * and for its own, so entries must be short. One mount has no more than this in flight.
+   */
+  static final int ENTRY_OPERATIONS_MAX = 1024;
 
   /** Most bytes in one entry: half of what Raft takes, so that one large command always fits. */
   static final int ENTRY_BYTES_MAX = RaftEngine.ENTRY_BYTES_MAX / 2;
@@ -45,24 +48,27 @@ public final class Batcher {
   /** Most pieces of files that the commands of one entry may cut; see {@link Footprint.Cost}. */
   static final int ENTRY_CUTS_MAX = 32 * Limits.CUTS_PER_COMMAND_MAX;
 
-  /** Most commands waiting; beyond it EAGAIN. */
-  static final int QUEUE_COMMANDS_MAX = 65_536;
-
-  /** Most bytes waiting; beyond it EAGAIN. */
+  /** Most bytes waiting. A session that has used up its share of them gets EAGAIN. */
   static final long QUEUE_BYTES_MAX = 32L << 20;
+
+  /** What even the shortest command takes of them. */
+  static final int QUEUED_BYTES_MIN = 512;
+
+  private static final long FULL = -1;
 
   private static final Logger LOG = LoggerFactory.getLogger(Batcher.class);
 
   private final RaftEngine raft;
   private final Supplier<Timestamp> nextTime;
   private final LongSupplier nanoClock;
+  private final ProgressCount entries = new ProgressCount();
   private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
-  private final ArrayDeque<Item> queue = new ArrayDeque<>();
+  private final FairQueue<Item> queue = new FairQueue<>(QUEUE_BYTES_MAX);
 
   @GuardedBy("lock")
-  private long queuedBytes;
+  private long queuedCost;
 
   @GuardedBy("lock")
   private boolean inFlight;
@@ -92,37 +98,45 @@ public final class Batcher {
     this.nanoClock = nanoClock;
   }
 
-  private record Item(ByteBuffer command, int bytes, int cuts, Waiter waiter) {}
+  /** The cost is the share of an entry that the command takes, in bytes. */
+  private record Item(ByteBuffer command, int cost, Waiter waiter) {}
 
-  /** Queues an encoded command that cuts no file; its bytes must not change. */
-  void submit(ByteBuffer command, Waiter waiter) {
-    submit(command, 0, waiter);
+  /** Queues an encoded command; its bytes must not change. */
+  public void submit(ByteBuffer command, Placement placement, Waiter waiter) {
+    int bytes = BatchCodec.LENGTH_BYTES + command.remaining();
+    if (bytes > ENTRY_BYTES_MAX) {
+      waiter.rejected(Errno.EINVAL, "command of " + bytes + " bytes, limit " + ENTRY_BYTES_MAX);
+      return;
+    }
+    if (!raft.isLeader()) {
+      waiter.redirected(raft.leader());
+      return;
+    }
+    long backlog = enqueue(new Item(command, cost(bytes, placement), waiter), placement, bytes);
+    if (backlog == FULL) {
+      waiter.rejected(Errno.EAGAIN, "too many commands waiting for the log; try again");
+      return;
+    }
+    if (backlog > ENTRY_BYTES_MAX) { // a client that timed out would send all its commands again
+      waiter.reportProgressWhile(entries.watch());
+    }
+    waiter.afterArrivals(this::proposeNext);
   }
 
-  /**
-   * Queues an encoded command; its bytes must not change.
-   *
-   * @param cuts how many pieces of files it cuts at most
-   */
-  public void submit(ByteBuffer command, int cuts, Waiter waiter) {
-    Item item = new Item(command, BatchCodec.LENGTH_BYTES + command.remaining(), cuts, waiter);
-    if (item.bytes() > ENTRY_BYTES_MAX) {
-      waiter.refused(
-          Errno.EINVAL, "command of " + item.bytes() + " bytes, limit " + ENTRY_BYTES_MAX);
-    } else if (!raft.isLeader()) {
-      waiter.redirected(raft.leader());
-    } else if (enqueue(item)) {
-      waiter.afterArrivals(this::proposeNext);
-    } else {
-      waiter.refused(Errno.EAGAIN, "too many commands waiting for the log; try again");
-    }
+  /** By the limit of an entry that it uses most of. */
+  private static int cost(int bytes, Placement placement) {
+    long ofOperations = (long) placement.operations() * ENTRY_BYTES_MAX / ENTRY_OPERATIONS_MAX;
+    long ofCuts = (long) placement.cuts() * ENTRY_BYTES_MAX / ENTRY_CUTS_MAX;
+    return Math.clamp(Math.max(ofOperations, ofCuts), bytes, ENTRY_BYTES_MAX);
   }
 
   /** Queues a command of no session; see {@link SystemCommands#propose}. */
   public CompletableFuture<Outcome> submitSystem(Mutation mutation) {
     CompletableFuture<Outcome> decision = new CompletableFuture<>();
+    Command command = Command.system(mutation);
     submit(
-        CommandCodec.encode(Command.system(mutation)),
+        CommandCodec.encode(command),
+        Placement.of(command, 0),
         new Waiter() {
           @Override
           public void decided(Outcome outcome) {
@@ -152,24 +166,29 @@ public final class Batcher {
     List<Item> left;
     lock.lock();
     try {
-      left = new ArrayList<>(queue);
-      queue.clear();
-      queuedBytes = 0;
+      left = queue.drain();
+      queuedCost = 0;
     } finally {
       lock.unlock();
     }
     left.forEach(item -> item.waiter().redirected(raft.leader()));
   }
 
-  private boolean enqueue(Item item) {
+  /** Returns the cost of all that is queued now, or {@link #FULL}. */
+  private long enqueue(Item item, Placement placement, int bytes) {
     lock.lock();
     try {
-      if (queue.size() >= QUEUE_COMMANDS_MAX || queuedBytes + item.bytes() > QUEUE_BYTES_MAX) {
-        return false;
+      if (placement.isFence()) {
+        queue.fence();
       }
-      queue.add(item);
-      queuedBytes += item.bytes();
-      return true;
+      if (!queue.offer(placement.lane(), item, item.cost(), Math.max(bytes, QUEUED_BYTES_MIN))) {
+        return FULL;
+      }
+      if (placement.isFence()) {
+        queue.fence();
+      }
+      queuedCost += item.cost();
+      return queuedCost;
     } finally {
       lock.unlock();
     }
@@ -187,7 +206,7 @@ public final class Batcher {
       if (inFlight || first == null) {
         return;
       }
-      if (companions.suffice(queue.size())) {
+      if (companions.suffice(queue.count())) {
         if (waiting) {
           companions.came();
         }
@@ -196,7 +215,7 @@ public final class Batcher {
         return;
       } else {
         waiting = true;
-        waitNanos = companions.begin(queue.size());
+        waitNanos = companions.begin(queue.count());
         lastWait++;
       }
       wait = lastWait;
@@ -220,7 +239,7 @@ public final class Batcher {
         return;
       }
       first = queue.peek(); // none if all were sent to another leader
-      moreNanos = companions.timeIsUp(queue.size());
+      moreNanos = companions.timeIsUp(queue.count());
       if (moreNanos == 0) {
         items = takeNext();
       }
@@ -251,19 +270,15 @@ public final class Batcher {
   @GuardedBy("lock")
   private List<Item> takeNext() {
     List<Item> items = new ArrayList<>();
-    int bytes = BatchCodec.HEADER_BYTES;
-    int cuts = 0;
-    for (Item head = queue.peek(); head != null; head = queue.peek()) {
-      if (items.size() == ENTRY_COMMANDS_MAX
-          || (!items.isEmpty()
-              && (bytes + head.bytes() > ENTRY_BYTES_MAX || cuts + head.cuts() > ENTRY_CUTS_MAX))) {
-        break;
-      }
-      bytes += head.bytes();
-      cuts += head.cuts();
-      queuedBytes -= head.bytes();
-      items.add(queue.remove());
+    int cost = 0;
+    for (Item head = queue.peek();
+        head != null && cost + head.cost() <= ENTRY_BYTES_MAX;
+        head = queue.peek()) {
+      cost += head.cost();
+      items.add(head);
+      var _ = queue.poll();
     }
+    queuedCost -= cost;
     waiting = false;
     inFlight = !items.isEmpty();
     proposedNanos = nanoClock.getAsLong();
@@ -274,10 +289,11 @@ public final class Batcher {
     lock.lock();
     try {
       inFlight = false;
-      companions.landed(items.size(), queue.size(), nanoClock.getAsLong() - proposedNanos);
+      companions.landed(items.size(), queue.count(), nanoClock.getAsLong() - proposedNanos);
     } finally {
       lock.unlock();
     }
+    entries.advance();
     proposeNext(); // first: the log shall not wait while replies are written
     for (int i = 0; i < items.size(); i++) {
       try {

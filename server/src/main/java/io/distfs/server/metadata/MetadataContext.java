@@ -3,6 +3,7 @@ package io.distfs.server.metadata;
 import io.distfs.server.cluster.ReportBoard;
 import io.distfs.server.raft.RaftEngine;
 import io.distfs.shared.fs.Timestamp;
+import io.distfs.shared.sizing.Hardware;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
@@ -30,8 +31,18 @@ public record MetadataContext(
     }
   }
 
-  /** A gate with a queue and read barriers of its own, whose reads run on that pool. */
-  public ReadGate newReadGate(Executor pool) {
-    return new ReadGate(raft, state::snapshot, pool, nanoClock);
+  /** A gate with a queue and read barriers of its own, whose reads run on {@link #readers}. */
+  public ReadGate newQueryGate() {
+    return newReadGate(readers, Hardware.sizes().queryThreads());
+  }
+
+  /** The same on the one thread of {@link #keepAlives}. */
+  public ReadGate newKeepAliveGate() {
+    return newReadGate(keepAlives, 1);
+  }
+
+  private ReadGate newReadGate(Executor executor, int threads) {
+    return new ReadGate(
+        raft, new ReadPool(state::snapshot, executor, threads, nanoClock), nanoClock);
   }
 }

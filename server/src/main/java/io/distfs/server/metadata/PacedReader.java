@@ -1,22 +1,22 @@
 package io.distfs.server.metadata;
 
-import io.distfs.rules.row.MetaReader;
+import io.distfs.rules.row.MetaStore;
 import io.distfs.rules.row.Table;
 import org.jspecify.annotations.Nullable;
 
 /** Gives a long, pure computation points at which it can rest or end. Confined to one thread. */
-final class PacedReader implements MetaReader {
+final class PacedReader implements MetaStore.Snapshot {
   /** A few milliseconds of reading. */
   static final int PAGE_ROWS = 4096;
 
   /** Inline data counts as a row for each so many bytes. */
   private static final int ROW_BYTES = 1024;
 
-  private final MetaReader reader;
+  private final MetaStore.Snapshot reader;
   private final Runnable afterPage;
   private int rows;
 
-  PacedReader(MetaReader reader, Runnable afterPage) {
+  PacedReader(MetaStore.Snapshot reader, Runnable afterPage) {
     this.reader = reader;
     this.afterPage = afterPage;
   }
@@ -54,6 +54,11 @@ final class PacedReader implements MetaReader {
         cursor.close();
       }
     };
+  }
+
+  @Override
+  public void close() {
+    reader.close();
   }
 
   private void countRow() {

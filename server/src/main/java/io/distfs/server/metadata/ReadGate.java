@@ -1,23 +1,18 @@
 package io.distfs.server.metadata;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.distfs.rules.row.MetaStore;
 import io.distfs.server.raft.RaftEngine;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.metrics.Metrics;
 import io.distfs.shared.runtime.Futures;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.transport.NotLeaderException;
 import io.distfs.shared.transport.Responder;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,25 +23,18 @@ import org.slf4j.LoggerFactory;
  * next. Thread-safe; never blocks.
  */
 public final class ReadGate {
-  /** Most reads waiting; beyond it EAGAIN. */
-  public static final int QUEUE_MAX = 16_384;
-
-  /** Reads that share a snapshot of the store and run one after the other on a thread. */
-  static final int GROUP_MAX = 16;
-
-  /** After so long whoever asked has asked again, here or elsewhere. */
-  private static final long AWAITED_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+  /** Most reads waiting for a barrier; beyond it EAGAIN. */
+  public static final int QUEUE_MAX = ReadPool.QUEUE_MAX;
 
   private static final Logger LOG = LoggerFactory.getLogger(ReadGate.class);
 
   private final RaftEngine raft;
-  private final Supplier<MetaStore.Snapshot> store;
-  private final Executor pool;
+  private final ReadPool pool;
   private final LongSupplier nanoClock;
   private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
-  private List<Item> queue = new ArrayList<>();
+  private final FairQueue<ReadPool.Job> queue = new FairQueue<>(QUEUE_MAX);
 
   @GuardedBy("lock")
   private boolean inFlight;
@@ -54,47 +42,44 @@ public final class ReadGate {
   private volatile long ledNanos;
   private volatile long spacingNanos;
 
-  /** A gate whose reads run on a bounded pool, which may reject. */
-  ReadGate(
-      RaftEngine raft, Supplier<MetaStore.Snapshot> store, Executor pool, LongSupplier nanoClock) {
+  ReadGate(RaftEngine raft, ReadPool pool, LongSupplier nanoClock) {
     this.raft = raft;
-    this.store = store;
     this.pool = pool;
     this.nanoClock = nanoClock;
     this.ledNanos = nanoClock.getAsLong();
   }
-
-  /** A read: answers its responder, or throws FsException. */
-  @FunctionalInterface
-  public interface Read {
-    /** Reads from a snapshot and answers. */
-    void run(MetaStore.Snapshot snapshot, Responder responder);
-  }
-
-  private record Item(Read read, Responder responder, long enteredNanos) {}
 
   /** Runs a read behind the next barrier; failures go to the responder. */
   public void enter(Read read, Responder responder) {
     boolean taken;
     lock.lock();
     try {
-      taken = queue.size() < QUEUE_MAX;
-      if (taken) {
-        queue.add(new Item(read, responder, nanoClock.getAsLong()));
-      }
+      taken =
+          queue.offer(
+              responder.connection(), new ReadPool.Job(read, responder, nanoClock.getAsLong()));
     } finally {
       lock.unlock();
     }
     if (taken) {
       beginNext();
     } else {
-      responder.fail(Errno.EAGAIN, QUEUE_MAX + " reads are waiting already; try again");
+      responder.fail(Errno.EAGAIN, "too many reads wait for a barrier; try again");
     }
   }
 
   /** Runs a read without a barrier: what it sees may be out of date, which it has to rule out. */
   public void bypass(Read read, Responder responder) {
-    dispatch(List.of(new Item(read, responder, nanoClock.getAsLong())));
+    pool.submit(new ReadPool.Job(read, responder, nanoClock.getAsLong()));
+  }
+
+  /** For a read that waits for another one; see {@link ReadPool#reportProgress}. */
+  void reportProgress(Responder responder) {
+    pool.reportProgress(responder);
+  }
+
+  /** Exports the queue of reads that wait for a thread, under that name. */
+  public void exportTo(Metrics metrics, String name) {
+    pool.exportTo(metrics, name);
   }
 
   /** Sets the least time between two barriers, so that more reads share each. */
@@ -108,31 +93,30 @@ public final class ReadGate {
   }
 
   private void beginNext() {
-    Responder first;
+    ReadPool.Job first;
     lock.lock();
     try {
-      if (inFlight || queue.isEmpty()) {
+      first = queue.peek();
+      if (inFlight || first == null) {
         return;
       }
-      first = queue.getFirst().responder();
       inFlight = true;
     } finally {
       lock.unlock();
     }
     long delayNanos = ledNanos + spacingNanos - nanoClock.getAsLong();
     if (delayNanos > 0) {
-      first.afterWhile(delayNanos, this::begin);
+      first.responder.afterWhile(delayNanos, this::begin);
     } else {
       begin();
     }
   }
 
   private void begin() {
-    List<Item> items;
+    List<ReadPool.Job> jobs;
     lock.lock();
     try {
-      items = queue;
-      queue = new ArrayList<>();
+      jobs = queue.drain();
     } finally {
       lock.unlock();
     }
@@ -144,10 +128,10 @@ public final class ReadGate {
       LOG.error("cannot request a read barrier", e);
       barrier = CompletableFuture.failedFuture(e);
     }
-    var _ = barrier.whenComplete((nothing, error) -> passed(items, begun, error));
+    var _ = barrier.whenComplete((nothing, error) -> passed(jobs, begun, error));
   }
 
-  private void passed(List<Item> items, long begunNanos, @Nullable Throwable error) {
+  private void passed(List<ReadPool.Job> jobs, long begunNanos, @Nullable Throwable error) {
     if (error == null) {
       ledNanos = begunNanos;
     }
@@ -158,48 +142,11 @@ public final class ReadGate {
       lock.unlock();
     }
     if (error != null) {
-      items.forEach(item -> fail(item.responder(), error));
+      jobs.forEach(job -> fail(job.responder, error));
     } else {
-      for (int from = 0; from < items.size(); from += GROUP_MAX) {
-        dispatch(items.subList(from, Math.min(items.size(), from + GROUP_MAX)));
-      }
+      jobs.forEach(pool::submit);
     }
     beginNext();
-  }
-
-  private void dispatch(List<Item> group) {
-    try {
-      pool.execute(() -> runGroup(group));
-    } catch (RejectedExecutionException e) {
-      group.forEach(item -> item.responder().fail(Errno.EAGAIN, "too many reads; try again"));
-    }
-  }
-
-  private void runGroup(List<Item> group) {
-    int done = 0;
-    try (MetaStore.Snapshot snapshot = store.get()) {
-      for (Item item : group) {
-        done++;
-        runOne(item, snapshot);
-      }
-    } catch (FsException e) {
-      group.subList(done, group.size()).forEach(item -> fail(item.responder(), e));
-    }
-  }
-
-  private void runOne(Item item, MetaStore.Snapshot snapshot) {
-    if (nanoClock.getAsLong() - item.enteredNanos() > AWAITED_NANOS_MAX) {
-      item.responder().fail(Errno.EAGAIN, "the server is busy; try again");
-      return;
-    }
-    try {
-      item.read().run(snapshot, item.responder());
-    } catch (FsException e) {
-      fail(item.responder(), e);
-    } catch (RuntimeException e) {
-      LOG.error("a query failed on a broken invariant", e);
-      item.responder().fail(Errno.EIO, "the server failed on this query: " + e);
-    }
   }
 
   public static void fail(Responder responder, Throwable error) {

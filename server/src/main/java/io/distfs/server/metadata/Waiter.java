@@ -3,6 +3,7 @@ package io.distfs.server.metadata;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.Outcome;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Waits for what becomes of a command: exactly one call, from any thread; must not block. */
@@ -18,6 +19,11 @@ public interface Waiter {
   /** Not decided here; with EAGAIN it is unknown whether it ever will be. */
   void refused(Errno errno, String message);
 
+  /** As {@link #refused}, before it was queued: it is certainly not in the log. */
+  default void rejected(Errno errno, String message) {
+    refused(errno, message);
+  }
+
   /** Certainly not done here: ask that server, or any if null. */
   void redirected(@Nullable ServerId leader);
 
@@ -30,4 +36,7 @@ public interface Waiter {
   default void afterWhile(long nanos, Runnable task) {
     task.run();
   }
+
+  /** Keeps the sender from timing out whenever the condition holds; see Responder. */
+  default void reportProgressWhile(BooleanSupplier advancing) {}
 }

@@ -2,14 +2,14 @@ package io.distfs.server.session;
 
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.transport.ForwardingResponder;
 import io.distfs.shared.transport.Payload;
 import io.distfs.shared.transport.Responder;
 import java.nio.ByteBuffer;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** A responder that runs a task just before its response. */
-record ObservedResponder(Responder target, Runnable onResponse) implements Responder {
+record ObservedResponder(Responder target, Runnable onResponse) implements ForwardingResponder {
   @Override
   public void reply(ByteBuffer header, Payload payload) {
     onResponse.run();
@@ -26,25 +26,5 @@ record ObservedResponder(Responder target, Runnable onResponse) implements Respo
   public void redirect(@Nullable ServerId leader) {
     onResponse.run();
     target.redirect(leader);
-  }
-
-  @Override
-  public void afterArrivals(Runnable task) {
-    target.afterArrivals(task);
-  }
-
-  @Override
-  public void reportProgressWhile(BooleanSupplier advancing) {
-    target.reportProgressWhile(advancing);
-  }
-
-  @Override
-  public boolean reserve(int bytes, boolean isMapped, Runnable retry) {
-    return target.reserve(bytes, isMapped, retry);
-  }
-
-  @Override
-  public void afterWhile(long nanos, Runnable task) {
-    target.afterWhile(nanos, task);
   }
 }

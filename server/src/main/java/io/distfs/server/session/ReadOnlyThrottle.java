@@ -25,7 +25,6 @@ public final class ReadOnlyThrottle {
   /** A command counts once more for each such part of its size. */
   private static final int COMMAND_BYTES = 1024;
 
-  /** The pool that serves them queues 1,024. */
   private final KeyQuota queries = new KeyQuota(IN_FLIGHT_PER_KEY_MAX, 768);
 
   private final KeyQuota mutations = new KeyQuota(IN_FLIGHT_PER_KEY_MAX, 1024);

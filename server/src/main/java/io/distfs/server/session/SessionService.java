@@ -6,6 +6,7 @@ import io.distfs.rules.row.SessionState;
 import io.distfs.rules.row.SessionTerm;
 import io.distfs.server.access.ScopeChecks;
 import io.distfs.server.metadata.MetadataContext;
+import io.distfs.server.metadata.Read;
 import io.distfs.server.metadata.ReadGate;
 import io.distfs.server.upgrade.LocalClients;
 import io.distfs.shared.error.Errno;
@@ -52,7 +53,7 @@ public final class SessionService {
     this.watch = watch;
     this.readOnly = readOnly;
     this.owners = new SessionOwners(context);
-    this.keepAlives = context.newReadGate(context.keepAlives());
+    this.keepAlives = context.newKeepAliveGate();
     this.nanoClock = context.nanoClock();
     this.sessionMillis = Math.toIntExact(context.session().toMillis());
   }
@@ -102,13 +103,13 @@ public final class SessionService {
   }
 
   /** As {@link #afterBarrier}. The keep-alive counts at once: a busy leader may drop the read. */
-  public void enterKeepAlive(SessionId session, ReadGate.Read read, Responder responder) {
+  public void enterKeepAlive(SessionId session, Read read, Responder responder) {
     watch.heardIfKnown(session, nanoClock.getAsLong());
     keepAlives.enter(read, responder);
   }
 
   /** Runs a read behind the read barrier of keep-alives, where queries cannot delay it. */
-  public void afterBarrier(ReadGate.Read read, Responder responder) {
+  public void afterBarrier(Read read, Responder responder) {
     keepAlives.enter(read, responder);
   }
 

@@ -7,6 +7,9 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.ServerId;
+import io.distfs.shared.id.SessionId;
+import io.distfs.shared.message.Command;
+import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Result;
 import io.distfs.shared.transport.NotLeaderException;
@@ -16,12 +19,17 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** One entry in flight, what queues meanwhile in the next, outcomes in order, nothing lost. */
 class BatcherTest {
   private static final Timestamp TIME = new Timestamp(7, 7);
+  private static final SessionId BUSY = new SessionId(1);
+  private static final Placement SINGLE = new Placement(BUSY, false, 1, 0);
+  private static final Placement LIGHT = new Placement(new SessionId(2), false, 1, 0);
 
   private final ScriptedRaft raft = new ScriptedRaft();
 
@@ -33,11 +41,38 @@ class BatcherTest {
 
   private final Batcher batcher = new Batcher(raft, () -> TIME, () -> nanos);
   private final List<String> heard = new ArrayList<>();
+  private final List<BooleanSupplier> progress = new ArrayList<>();
 
   private void submit(int... commands) {
+    submit(SINGLE, commands);
+  }
+
+  private void submit(Placement placement, int... commands) {
     for (int command : commands) {
-      batcher.submit(ByteBuffer.allocate(4).putInt(command).flip(), new Ear("" + command));
+      batcher.submit(
+          ByteBuffer.allocate(4).putInt(command).flip(), placement, new Ear("" + command));
     }
+  }
+
+  /** Commands of the busy session, numbered from 1, of which four fill an entry. */
+  private void submitBacklog(int count) {
+    submit(0);
+    submit(
+        new Placement(BUSY, false, Batcher.ENTRY_OPERATIONS_MAX / 4, 0),
+        IntStream.rangeClosed(1, count).toArray());
+  }
+
+  private List<Integer> decideAll() {
+    List<Integer> order = new ArrayList<>();
+    while (!raft.proposals.isEmpty()) {
+      order.addAll(next());
+      decide();
+    }
+    return order;
+  }
+
+  private static Placement ofLeader(Mutation mutation) {
+    return Placement.of(Command.system(mutation), 0);
   }
 
   private List<Integer> next() {
@@ -76,6 +111,11 @@ class BatcherTest {
       waits.add(task);
     }
 
+    @Override
+    public void reportProgressWhile(BooleanSupplier advancing) {
+      progress.add(advancing);
+    }
+
     Ear(String name) {
       this.name = name;
     }
@@ -109,8 +149,7 @@ class BatcherTest {
   void whatMayCutManyPiecesIsSpreadOverEntries() {
     submit(0);
     for (int command = 1; command <= 35; command++) {
-      ByteBuffer bytes = ByteBuffer.allocate(4).putInt(command).flip();
-      batcher.submit(bytes, Limits.CUTS_PER_COMMAND_MAX, new Ear("" + command));
+      submit(new Placement(BUSY, false, 1, Limits.CUTS_PER_COMMAND_MAX), command);
     }
     decide();
     assertThat(next()).hasSize(32).startsWith(1);
@@ -215,36 +254,72 @@ class BatcherTest {
   @Test
   void entryHoldsAtMostSoManyCommands() {
     submit(0);
-    for (int i = 1; i <= Batcher.ENTRY_COMMANDS_MAX + 1; i++) {
+    for (int i = 1; i <= Batcher.ENTRY_OPERATIONS_MAX + 1; i++) {
       submit(i);
     }
     decide();
-    assertThat(next()).hasSize(Batcher.ENTRY_COMMANDS_MAX);
+    assertThat(next()).hasSize(Batcher.ENTRY_OPERATIONS_MAX);
     decide();
-    assertThat(next()).containsExactly(Batcher.ENTRY_COMMANDS_MAX + 1);
+    assertThat(next()).containsExactly(Batcher.ENTRY_OPERATIONS_MAX + 1);
   }
 
   @Test
   void entryHoldsAtMostSoManyBytes() {
     submit(0);
     for (int i = 0; i < 3; i++) {
-      batcher.submit(ByteBuffer.allocate(Batcher.ENTRY_BYTES_MAX / 2), new Ear("big"));
+      batcher.submit(ByteBuffer.allocate(Batcher.ENTRY_BYTES_MAX / 2), SINGLE, new Ear("big"));
     }
     decide();
     assertThat(raft.proposals.peek().batch().commands()).hasSize(1);
-    batcher.submit(ByteBuffer.allocate(Batcher.ENTRY_BYTES_MAX), new Ear("too big"));
+    batcher.submit(ByteBuffer.allocate(Batcher.ENTRY_BYTES_MAX), SINGLE, new Ear("too big"));
     assertThat(heard).contains("too big refused EINVAL");
   }
 
   @Test
-  void queueIsBounded() {
+  void sessionThatHasFilledItsShareOfTheQueueIsRefusedAlone() {
     submit(0);
-    for (int i = 0; i < Batcher.QUEUE_COMMANDS_MAX; i++) {
+    for (int i = 0; i < Batcher.QUEUE_BYTES_MAX / Batcher.QUEUED_BYTES_MIN / 2; i++) {
       submit(i);
     }
     assertThat(heard).isEmpty();
     submit(99);
+    submit(LIGHT, 100);
     assertThat(heard).containsExactly("99 refused EAGAIN");
+  }
+
+  @Test
+  void lightSessionGoesIntoTheNextEntry() {
+    submitBacklog(12);
+    submit(LIGHT, 100);
+    decide();
+    assertThat(next()).containsExactly(100, 1, 2, 3);
+    assertThat(decideAll()).filteredOn(command -> command != 100).isSorted();
+  }
+
+  @Test
+  void expiryNeitherOvertakesNorIsOvertaken() {
+    submitBacklog(6);
+    submit(ofLeader(new Mutation.ExpireSession(BUSY)), 7);
+    submit(LIGHT, 8);
+    assertThat(decideAll()).hasSize(9).isSorted();
+  }
+
+  @Test
+  void markOfAStaleSessionKeepsItsOrderOnlyWithThatSession() {
+    submitBacklog(3);
+    submit(ofLeader(new Mutation.MarkStale(BUSY, 0)), 4);
+    submit(5);
+    submit(LIGHT, 100);
+    assertThat(decideAll()).containsExactly(0, 100, 1, 2, 3, 4, 5);
+  }
+
+  @Test
+  void commandBehindAFullEntryHearsOfProgressWhileEntriesAreApplied() {
+    submitBacklog(5);
+    assertThat(progress).hasSize(1);
+    decide();
+    assertThat(progress.getFirst().getAsBoolean()).isTrue();
+    assertThat(progress.getFirst().getAsBoolean()).isFalse();
   }
 
   @Test

@@ -29,7 +29,7 @@ class ReadGateTest {
   private final ReadGate gate = gate(Runnable::run);
 
   private ReadGate gate(Executor pool) {
-    return new ReadGate(raft, store::snapshot, pool, now::get);
+    return new ReadGate(raft, new ReadPool(store::snapshot, pool, 1, now::get), now::get);
   }
 
   private final class Ear implements Responder {

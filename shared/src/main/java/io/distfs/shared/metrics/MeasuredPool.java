@@ -1,18 +1,15 @@
 package io.distfs.shared.metrics;
 
 import io.distfs.shared.runtime.Scheduler;
-import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.LongAdder;
 
 /** A fixed thread pool that measures its queue. Thread-safe. */
 public final class MeasuredPool extends ThreadPoolExecutor {
-  private final Timer waits = new Timer();
-  private final LongAdder rejected = new LongAdder();
+  private final QueueMetrics queueMetrics = new QueueMetrics();
 
   /**
    * @param queue bounded; a task that does not fit is rejected
@@ -27,27 +24,17 @@ public final class MeasuredPool extends ThreadPoolExecutor {
     try {
       super.execute(
           () -> {
-            waits.recordSince(queuedNanos);
+            queueMetrics.started(queuedNanos);
             task.run();
           });
     } catch (RejectedExecutionException e) {
-      rejected.increment();
+      queueMetrics.rejected();
       throw e;
     }
   }
 
   /** Exports the queue under that name. */
   public void export(Metrics metrics, String pool) {
-    metrics.gauges(
-        "io_queue_length",
-        "Tasks waiting for a thread.",
-        List.of("pool"),
-        out -> out.add(getQueue().size(), pool));
-    metrics
-        .timers("io_queue_wait_seconds", "Time that tasks waited for a thread.", "pool")
-        .put(waits, pool);
-    metrics
-        .counters("io_queue_rejected_total", "Tasks refused by a full queue.", "pool")
-        .put(rejected, pool);
+    queueMetrics.export(metrics, pool, () -> getQueue().size());
   }
 }

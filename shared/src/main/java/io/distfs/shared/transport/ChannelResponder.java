@@ -27,6 +27,7 @@ final class ChannelResponder implements Responder {
   private final SharedBudget budget;
   private final SharedBudget.Account account;
   private volatile @Nullable ResponseClaim claim;
+  private volatile boolean isCancelled;
 
   /**
    * @param onWritten runs once, when the reply is with the operating system or will never be
@@ -65,6 +66,21 @@ final class ChannelResponder implements Responder {
   @Override
   public void redirect(@Nullable ServerId leader) {
     answer(FrameType.REPLY_REDIRECT, FailureCodec.encodeRedirect(leader), Payload.empty());
+  }
+
+  @Override
+  public Object connection() {
+    return channel;
+  }
+
+  /** The caller has sent {@link MessageKind#CANCEL}. */
+  void cancel() {
+    isCancelled = true;
+  }
+
+  @Override
+  public boolean isAbandoned() {
+    return isCancelled || !channel.isActive();
   }
 
   /** {@inheritDoc} An event loop runs its tasks after it has read from all channels. */
@@ -124,7 +140,7 @@ final class ChannelResponder implements Responder {
   }
 
   private void reportProgress(BooleanSupplier advancing) {
-    if (answered.get() || !channel.isActive()) {
+    if (answered.get() || isAbandoned()) {
       return;
     }
     if (advancing.getAsBoolean()) {

@@ -10,6 +10,8 @@ import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -292,8 +294,21 @@ final class ClientConnection implements Greeter.Listener {
       backlog.sending(notice.requestId(), lastId);
       keepSlowLink();
       advanceFrom(notice.requestId());
+    } else if (call != null && call.isCancelled()) {
+      cancel(call);
     } else if (call != null) {
       call.advanced(System.nanoTime());
+    }
+  }
+
+  /** Tells the server, unless that is not reading. One of 0.4.0 ignores the message. */
+  private void cancel(PendingCall call) {
+    Channel open = channel;
+    if (call.isQuery() && open != null && open.isWritable()) {
+      ByteBuffer header =
+          ByteBuffer.allocate(Long.BYTES).order(ByteOrder.LITTLE_ENDIAN).putLong(0, call.id());
+      int kind = MessageKind.CANCEL.number();
+      var _ = FrameEncoder.write(open, FrameType.ONE_WAY, kind, 0, header, Payload.empty());
     }
   }
 
@@ -375,7 +390,9 @@ final class ClientConnection implements Greeter.Listener {
     if (waiting.remove(call)) {
       unsent(call);
     }
-    sent.remove(call.id());
+    if (sent.remove(call.id()) != null) {
+      cancel(call);
+    }
     fail(
         call,
         new FsException(

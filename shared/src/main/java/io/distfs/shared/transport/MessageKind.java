@@ -54,6 +54,8 @@ public enum MessageKind {
   ENROLL(24, Senders.ANY_KEY, ReadOnly.ALLOW, Scoped.ALLOW, Throttle.NONE, Route.DIRECT),
   /** A command that changes the cluster: on the admin socket, and from there to the leader. */
   ADMIN(25, Senders.SERVERS, ReadOnly.DENY, Scoped.NEVER, Throttle.NONE, Route.ADMIN_TO_LEADER),
+  /** From a client, one-way: it no longer waits for the response to a request. */
+  CANCEL(30, Senders.KNOWN_KEYS, ReadOnly.ALLOW, Scoped.ALLOW, Throttle.NONE, Route.TRANSPORT),
   /** From a server, unrequested: a slow request is advancing. */
   PROGRESS(31, Senders.LOCAL, ReadOnly.DENY, Scoped.NEVER, Throttle.NONE, Route.TRANSPORT),
   /** A server tells the leader of replicas that it holds and their rows do not list. */

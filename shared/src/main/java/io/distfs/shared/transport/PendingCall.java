@@ -15,7 +15,8 @@ final class PendingCall {
   private final RpcClient.Outgoing message;
   private final boolean oneWay;
   private final int bytes;
-  private final CompletableFuture<Reply> future = new CompletableFuture<>();
+  private volatile boolean isCancelled;
+  private final CompletableFuture<Reply> future = new CallFuture<>(() -> isCancelled = true);
   private @Nullable Future<?> timeout;
   private @Nullable RpcMetrics metrics;
   private boolean ended;
@@ -57,6 +58,16 @@ final class PendingCall {
 
   CompletableFuture<Reply> future() {
     return future;
+  }
+
+  /** Whether the caller has cancelled the future, or one that it has derived. */
+  boolean isCancelled() {
+    return isCancelled;
+  }
+
+  /** Whether the server may drop it unfinished. */
+  boolean isQuery() {
+    return kind == MessageKind.QUERY || kind == MessageKind.LEASED_QUERY;
   }
 
   void expireBy(Future<?> armed) {

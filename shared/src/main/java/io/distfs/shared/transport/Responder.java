@@ -17,6 +17,19 @@ public interface Responder {
   /** Sends the caller to the leader; null if none is known now. */
   void redirect(@Nullable ServerId leader);
 
+  /** Equal for the requests that have arrived on one connection. */
+  default Object connection() {
+    return this;
+  }
+
+  /**
+   * Whether the caller has cancelled the request or closed its connection. A handler may then stop
+   * work that changes nothing. It still has to respond.
+   */
+  default boolean isAbandoned() {
+    return false;
+  }
+
   /**
    * Runs a task that more requests like this one could share: on this thread, once everything that
    * has arrived by now was handed to its handler; at once where that cannot be told. Nothing waits

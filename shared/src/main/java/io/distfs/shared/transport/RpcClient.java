@@ -20,7 +20,8 @@ public interface RpcClient extends AutoCloseable {
    *     Responder#reportProgressWhile}
    * @return the reply; or completed exceptionally with {@link FsException} (the server's errno;
    *     ETIMEDOUT past the deadline; EHOSTDOWN if not connected or the connection broke, so that it
-   *     is unknown whether the request was carried out) or {@link NotLeaderException}
+   *     is unknown whether the request was carried out) or {@link NotLeaderException}. Cancelling
+   *     it, or a future derived from it, stops a query that the server reports progress of
    */
   CompletableFuture<Reply> call(
       HostPort to, Lane lane, MessageKind kind, Outgoing message, Duration deadline);

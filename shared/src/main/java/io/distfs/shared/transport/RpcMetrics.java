@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Measures the requests that one server or mount sends and serves. Thread-safe. */
@@ -102,7 +101,7 @@ public final class RpcMetrics {
     };
   }
 
-  private final class Measured implements Responder {
+  private final class Measured implements ForwardingResponder {
     private final long beganNanos = Scheduler.current().nanos();
     private final MessageKind kind;
     private final Timer timer;
@@ -112,6 +111,11 @@ public final class RpcMetrics {
       this.kind = kind;
       this.timer = timer;
       this.inner = inner;
+    }
+
+    @Override
+    public Responder target() {
+      return inner;
     }
 
     @Override
@@ -132,26 +136,6 @@ public final class RpcMetrics {
     public void redirect(@Nullable ServerId leader) {
       timer.recordSince(beganNanos);
       inner.redirect(leader);
-    }
-
-    @Override
-    public void afterArrivals(Runnable task) {
-      inner.afterArrivals(task);
-    }
-
-    @Override
-    public void reportProgressWhile(BooleanSupplier advancing) {
-      inner.reportProgressWhile(advancing);
-    }
-
-    @Override
-    public boolean reserve(int bytes, boolean isMapped, Runnable retry) {
-      return inner.reserve(bytes, isMapped, retry);
-    }
-
-    @Override
-    public void afterWhile(long nanos, Runnable task) {
-      inner.afterWhile(nanos, task);
     }
   }
 }

@@ -10,6 +10,8 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoopGroup;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -37,6 +39,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
   private final Reception reception;
   private final AtomicInteger unanswered = new AtomicInteger();
   private final AtomicLong heldBytes = new AtomicLong();
+  private final Map<Long, ChannelResponder> open = new HashMap<>();
   private final Budgets budgets;
   private final SharedBudget.Account responses = new SharedBudget.Account();
   private final SharedBudget.Account uploads = new SharedBudget.Account();
@@ -216,6 +219,11 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
     Payload payload = held(channel, frame.payload());
     Responder responder = responder(channel, frame);
     MessageKind kind = MessageKind.of(frame.kind());
+    if (kind == MessageKind.CANCEL && frame.type() == FrameType.ONE_WAY) {
+      payload.close();
+      cancel(frame.header());
+      return;
+    }
     RequestHandler handler = kind == null ? null : reception.handlers().get(kind);
     if (kind == null || handler == null) {
       payload.close();
@@ -244,15 +252,29 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
     }
     unanswered.incrementAndGet();
     pace(channel);
-    return new ChannelResponder(
-        channel,
-        frame,
-        budgets.responses(),
-        responses,
-        () -> {
-          unanswered.decrementAndGet();
-          paceSoon(channel);
-        });
+    long requestId = frame.requestId();
+    ChannelResponder responder =
+        new ChannelResponder(
+            channel,
+            frame,
+            budgets.responses(),
+            responses,
+            () -> {
+              open.remove(requestId);
+              unanswered.decrementAndGet();
+              paceSoon(channel);
+            });
+    open.put(requestId, responder);
+    return responder;
+  }
+
+  /** The response may have crossed the cancellation. */
+  private void cancel(ByteBuffer header) {
+    ChannelResponder responder =
+        header.remaining() < Long.BYTES ? null : open.get(header.getLong(0));
+    if (responder != null) {
+      responder.cancel();
+    }
   }
 
   /** Counts a payload until its last owner has closed it. */

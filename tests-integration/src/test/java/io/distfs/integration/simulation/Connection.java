@@ -52,6 +52,9 @@ final class Connection {
     void failed(RuntimeException cause);
 
     void advanced();
+
+    /** For the server, which learns it without the delay of a CANCEL. */
+    boolean hasGivenUp();
   }
 
   /**
@@ -192,6 +195,16 @@ final class Connection {
     @Override
     public void redirect(@Nullable ServerId leader) {
       answer(0, to -> to.failed(new NotLeaderException(leader)));
+    }
+
+    @Override
+    public Object connection() {
+      return Connection.this;
+    }
+
+    @Override
+    public boolean isAbandoned() {
+      return !isOpenAtServer || (caller != null && caller.hasGivenUp());
     }
 
     @Override

@@ -125,6 +125,11 @@ final class SimulatedRpc implements PeerRpc {
       timeout = future.isDone() ? timeout : arm();
     }
 
+    @Override
+    public boolean hasGivenUp() {
+      return future.isDone() && (kind == MessageKind.QUERY || kind == MessageKind.LEASED_QUERY);
+    }
+
     private void end() {
       timeout.cancel();
       route.calls.remove(this);
