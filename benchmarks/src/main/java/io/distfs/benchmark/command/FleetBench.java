@@ -20,6 +20,7 @@ import picocli.CommandLine.Option;
     description = {
       "Run many clients, each with its own address and TLS connections, against three joined servers.",
       "They connect, idle, read one dataset, build, write checkpoints, lose their leader, and are killed. CPU and memory are the leader's.",
+      "Beside them, a light client creates and fsyncs a small file up to ten times a second.",
       "Exits with status 1 after a failed operation or an unplanned election. Needs root."
     })
 public final class FleetBench implements Callable<Integer> {

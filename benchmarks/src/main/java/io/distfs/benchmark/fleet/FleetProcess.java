@@ -12,6 +12,7 @@ final class FleetProcess implements AutoCloseable {
   FleetProcess(Path directory, int clients) throws IOException {
     process =
         new ProcessBuilder(
+                "setsid", // as for the servers: its threads must not starve the light client
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xms" + (256 + 8 * clients) + "m",
                 "-Xmx" + (512 + 16 * clients) + "m",

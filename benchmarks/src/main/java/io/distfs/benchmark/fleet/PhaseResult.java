@@ -6,7 +6,10 @@ import java.util.Map;
 /**
  * What one phase has cost.
  *
+ * @param errors the failed operations, those of the light client included
  * @param elections the Raft terms that began
+ * @param lightFiles how many files the light client has created and fsynced meanwhile
+ * @param commands those of the light client included
  * @param requests by kind, those that all servers received, from their peers too
  * @param leaderCpuMillis of the server that leads at the end
  * @param leaderResidentBytes at the end, without mapped files
@@ -19,13 +22,15 @@ public record PhaseResult(
     long errors,
     long elections,
     double p99Millis,
+    long lightFiles,
+    double lightP99Millis,
     long commands,
     Map<String, Long> requests,
     long leaderCpuMillis,
     long leaderResidentBytes) {
   /** The titles of {@link #row}. */
   public static final String HEADER =
-      "clients  phase       seconds  operations  errors  elections   p99 ms  commands/op  requests/op  CPU ms/op  memory MiB";
+      "clients  phase       seconds  operations  errors  elections   p99 ms  light files  light p99 ms  commands/op  requests/op  CPU ms/op  memory MiB";
 
   /** Whether no operation failed, and the leader changed only because it was killed. */
   public boolean passed() {
@@ -37,7 +42,7 @@ public record PhaseResult(
     double each = Math.max(1, operations);
     return String.format(
         Locale.ROOT,
-        "%7d  %-10s %8.1f %11d %7d %10d %8.1f %12.3f %12.2f %10.2f %11d",
+        "%7d  %-10s %8.1f %11d %7d %10d %8.1f %12d %13.1f %12.3f %12.2f %10.2f %11d",
         clients,
         phase,
         millis / 1e3,
@@ -45,6 +50,8 @@ public record PhaseResult(
         errors,
         elections,
         p99Millis,
+        lightFiles,
+        lightP99Millis,
         commands / each,
         requests.values().stream().mapToLong(Long::longValue).sum() / each,
         leaderCpuMillis / each,

@@ -1,10 +1,7 @@
 package io.distfs.benchmark.fleet;
 
-import io.distfs.client.call.Waiting;
 import io.distfs.client.vfs.Vfs;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.SplittableRandom;
 
 /** The work of one client. One phase runs at a time. */
 final class Workload {
@@ -15,16 +12,7 @@ final class Workload {
   private static final int SAMPLES = 100;
   private static final int SHARDS = 4;
   private static final int SHARD_BYTES = 2 << 20;
-  private static final int BUILD_STEPS = 2;
-  private static final int OBJECTS_PER_STEP = 8;
-  private static final int OBJECTS = BUILD_STEPS * OBJECTS_PER_STEP;
-
-  /**
-   * Batches close by age, so their number depends on a client's pace. Without this pause, that pace
-   * would be its share of the one machine that runs all clients.
-   */
-  private static final Duration COMPILE_TIME = Duration.ofSeconds(15);
-
+  private static final int OBJECTS = 100;
   private static final int SMALL_BYTES = 2048;
   private static final int CHECKPOINTS = 2;
   private static final int CHECKPOINT_BYTES = 2 << 20;
@@ -72,13 +60,8 @@ final class Workload {
   /** As a compiler: an intermediate file, and an output that is renamed when it is complete. */
   void build(Tally tally) {
     Path directory = home.resolve("build");
-    Waiting.pause(
-        Duration.ofMillis(new SplittableRandom(client).nextLong(COMPILE_TIME.toMillis())));
     tally.time(() -> files.makeDirectory(directory));
     for (int unit = 0; unit < OBJECTS; unit++) {
-      if (unit > 0 && unit % OBJECTS_PER_STEP == 0) {
-        Waiting.pause(COMPILE_TIME);
-      }
       Path assembly = directory.resolve(unit + ".s");
       Path draft = directory.resolve(unit + ".tmp");
       Path object = directory.resolve(unit + ".o");

@@ -38,6 +38,7 @@ final class FleetBenchIT {
     assertThat(of(results, Phase.IDLE).commands()).as("commands of idle clients").isLessThan(20);
     assertThat(of(results, Phase.IDLE).requests()).containsKey("leased_keep_alive");
     PhaseResult build = of(results, Phase.BUILD);
+    assertThat(build.lightFiles()).isPositive();
     assertThat(build.commands())
         .as("builds are written behind")
         .isBetween(1L, build.operations() / 5);
