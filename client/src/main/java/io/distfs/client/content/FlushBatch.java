@@ -224,9 +224,9 @@ public final class FlushBatch {
     return other;
   }
 
-  /** Whether the servers have to check what it replaces. */
-  public boolean isConditional() {
-    return replaced != null;
+  /** Whether {@link #withBytes} has made it. The journal then has no records of its bytes. */
+  public boolean isCopy() {
+    return !memoryOwner.equals(this);
   }
 
   /** The condition for a command with these of its segments, or null. */

@@ -4,8 +4,6 @@ import io.distfs.client.block.BlockFormat;
 import io.distfs.client.call.Waiting;
 import io.distfs.client.content.FileContent;
 import io.distfs.client.content.FlushBatch;
-import io.distfs.shared.error.Errno;
-import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.transport.Payload;
 import java.util.List;
@@ -63,31 +61,16 @@ final class BatchStore {
     Void _ = Waiting.onTransfer(CompletableFuture.allOf(uploads));
   }
 
-  /** As one block; as smaller ones if the servers have free space, but not in one run. */
   private void storeRange(int from, int to) {
-    int at = from;
-    int most = to - from;
-    while (at < to) {
-      int length = Math.min(most, to - at);
-      try (Payload payload = batch.payload(at, length)) {
-        var hint = parts.hint(file.inode(), batch.placeOf(at, file.shiftOf(batch)));
-        BlockInfo block = parts.blocks().write(batch.session(), payload, hint, format);
-        stored.put(at, batch.in(block, at));
-        at += length;
-        if (block.servers().size() < block.replicasWanted()) {
-          most = to - from; // a full server is left out now: the others may have space
-        }
-      } catch (FsException e) {
-        if (e.errno() != Errno.ENOSPC || length <= BlockInfo.CHECKSUM_UNIT_BYTES) {
-          throw e;
-        }
-        most = half(length);
-      }
-    }
+    BlockCuts.store(from, to, this::storeBlock);
   }
 
-  /** Of whole units, so that no server rounds up what is cut. */
-  private static int half(int length) {
-    return Math.ceilDiv(length / 2, BlockInfo.CHECKSUM_UNIT_BYTES) * BlockInfo.CHECKSUM_UNIT_BYTES;
+  private BlockInfo storeBlock(int at, int length) {
+    try (Payload payload = batch.payload(at, length)) {
+      var hint = parts.hint(file.inode(), batch.placeOf(at, file.shiftOf(batch)));
+      BlockInfo block = parts.blocks().write(batch.session(), payload, hint, format);
+      stored.put(at, batch.in(block, at));
+      return block;
+    }
   }
 }

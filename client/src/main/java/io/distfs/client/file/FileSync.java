@@ -171,6 +171,7 @@ public final class FileSync {
 
   /** Returns when all earlier writes to these inodes are ordered or have failed. ETIMEDOUT. */
   public void emptyBuffers(List<InodeId> inodes) {
+    parts.metadata().replays().await();
     List<OpenInode> files = new ArrayList<>();
     for (InodeId inode : inodes) {
       OpenInode file = open.find(inode);

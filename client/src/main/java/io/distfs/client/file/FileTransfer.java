@@ -1,5 +1,6 @@
 package io.distfs.client.file;
 
+import io.distfs.client.block.BlockBuffers;
 import io.distfs.client.block.BlockFormat;
 import io.distfs.client.journal.InheritedState;
 import io.distfs.client.journal.ReplayRecord;
@@ -14,6 +15,9 @@ import io.distfs.shared.transport.Payload;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Passes open files and their errors between processes. Asks no server. Not part of the supported
@@ -48,13 +52,38 @@ public final class FileTransfer {
     return views.toArray(ByteBuffer[]::new);
   }
 
-  /** Stores bytes of a file as one block, in its format. Waits out any outage. */
-  public BlockInfo upload(MetaSession session, InodeId inode, long offset, ByteBuffer[] bytes) {
+  /**
+   * Stores bytes of a file in its format. Waits out any outage.
+   *
+   * @param stored gets each block, in order
+   */
+  public void upload(
+      MetaSession session,
+      InodeId inode,
+      long offset,
+      ByteBuffer[] bytes,
+      Consumer<BlockInfo> stored) {
     FileParts parts = files.parts();
+    BlockFormat format = patiently(session, () -> BlockFormat.of(settings.of(inode)));
+    BlockCuts.store(
+        0,
+        Stream.of(bytes).mapToInt(ByteBuffer::remaining).sum(),
+        (at, length) -> {
+          try (Payload data = Payload.of(BlockBuffers.slice(bytes, at, length))) {
+            var hint = parts.hint(inode, offset + at);
+            BlockInfo block =
+                patiently(session, () -> parts.blocks().write(session, data, hint, format));
+            stored.accept(block);
+            return block;
+          }
+        });
+  }
+
+  /** All calls wait for it, so it is not held back to share a request. */
+  private <T> T patiently(MetaSession session, Supplier<T> attempt) {
     while (true) {
-      try (Payload data = Payload.of(bytes)) {
-        BlockFormat format = BlockFormat.of(settings.of(inode));
-        return parts.blocks().write(session, data, parts.hint(inode, offset), format);
+      try {
+        return files.parts().metadata().uplink().demand().during(attempt);
       } catch (FsException e) {
         if (e.errno() != Errno.ETIMEDOUT || !session.alive()) {
           throw e;

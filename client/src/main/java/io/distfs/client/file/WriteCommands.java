@@ -47,7 +47,7 @@ final class WriteCommands {
         segments.stream().mapToLong(Segment::length).sum()
             == batches.stream().mapToLong(FlushBatch::bytes).sum();
     try {
-      if (batch.isConditional() || !isWhole || !writeBehind(file, batches, segments, blocks)) {
+      if (batch.isCopy() || !isWhole || !writeBehind(file, batches, segments, blocks)) {
         List<Long> chunks = isWhole ? FlushBatch.positions(batches) : List.of();
         parts
             .behind()

@@ -88,17 +88,6 @@ public final class Backlog {
     return damagedOrder == Long.MAX_VALUE || order < damagedOrder;
   }
 
-  /** Whether a successor has died in the replay, so that each entry has to be tried alone. */
-  public boolean hasKilled() {
-    return records.containsKey(Attempt.KEY);
-  }
-
-  /** Whether the entry at this position has killed two successors. */
-  public boolean isFatal(long position) {
-    Attempt last = get(Attempt.KEY, Attempt.class);
-    return last != null && last.position() == position && last.isSecond();
-  }
-
   /** The numbers that a successor continues with; null if it may skip to new ones. */
   public @Nullable Numbers openNumbers(SessionId session) {
     Numbers numbers = get(Numbers.KEY, Numbers.class);

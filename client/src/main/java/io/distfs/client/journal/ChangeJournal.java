@@ -161,12 +161,13 @@ public final class ChangeJournal {
           InodeId subject = change.after().getFirst().inode();
           Barrier barrier = records.get(Barrier.key(subject), Barrier.class);
           Applied applied = Backlog.appliedBy(change);
+          List<Attributes> after = change.after().stream().map(this::ownVersion).toList();
           records.put(
               new Change(
                   change.position(),
                   followsBarriers || barrier == null ? change.position() : barrier.position(),
                   change.mutation(),
-                  change.after(),
+                  after,
                   change.chunks(),
                   applied == null ? 0 : applied.request()));
           if (applied != null) {
@@ -175,8 +176,20 @@ public final class ChangeJournal {
           if (!change.hasBlocks()) { // its data is inline
             records.removeEntries(change.chunks());
           }
-          change.after().forEach(this::learn);
+          after.forEach(this::learn);
         });
+  }
+
+  /**
+   * Buffered bytes are queued even when their lease has lapsed. By then a read may have seen
+   * another client's change, which their prediction includes, and which a redo must not take for
+   * expected.
+   */
+  private Attributes ownVersion(Attributes predicted) {
+    DirtyFile file = records.file(predicted.inode());
+    return file == null || predicted.version() <= file.version() + 1
+        ? predicted
+        : predicted.withVersion(file.version() + 1);
   }
 
   /** Records a reservation, or replaces the one at its position. */

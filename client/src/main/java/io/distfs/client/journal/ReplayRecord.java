@@ -213,11 +213,11 @@ public sealed interface ReplayRecord extends StateRecord {
   }
 
   /**
-   * A replay is building a command, whose first entry has this position.
+   * A replay is building a command, of so many steps from the entry at this position on.
    *
-   * @param isSecond whether an earlier successor has died at that, and this entry is tried alone
+   * @param isSecond whether an earlier successor has died at this step, which is now tried alone
    */
-  record Attempt(long position, boolean isSecond) implements ReplayRecord {
+  record Attempt(long position, int steps, boolean isSecond) implements ReplayRecord {
     /** There is only one. */
     public static final Key KEY = new Key(Attempt.class, 0, 0);
 

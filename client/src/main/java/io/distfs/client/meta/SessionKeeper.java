@@ -79,6 +79,9 @@ final class SessionKeeper {
   /** What the client takes its key's scope to be. The leader opens no session if that is wrong. */
   private volatile @Nullable Scope scope;
 
+  /** Set if an inherited session goes on with its old numbers, whatever becomes of the backlog. */
+  private volatile ReplayRecord.@Nullable Numbers inheritedNumbers;
+
   private final OutageLog outage = new OutageLog();
   private final ReentrantLock lock = Scheduler.current().newLock();
 
@@ -431,7 +434,9 @@ final class SessionKeeper {
    */
   void inherit(StateRecord.Session left, long firstNumber) {
     MetaSession session = install(left, clock.nanos());
-    ReplayRecord.Numbers open = parts.journal().backlog().openNumbers(left.id());
+    ReplayRecord.Numbers open =
+        left.nextSequence() == 0 ? parts.journal().backlog().openNumbers(left.id()) : null;
+    inheritedNumbers = open;
     long first = open != null ? open.lowestOpen() : firstNumber;
     session.inherit(left.nextSequence() != 0 ? left.nextSequence() : first);
     if (left.mayHaveLeases()) {
@@ -444,12 +449,13 @@ final class SessionKeeper {
     MetaSession session = ifAlive();
     StateRecord.Session left = session == null ? null : record(session, 0);
     Backlog backlog = parts.journal().backlog();
-    if (!backlog.isEmpty()) {
+    boolean isDue = !backlog.isEmpty() || inheritedNumbers != null;
+    if (isDue) {
       replays.close();
     }
     Runnable afterwards =
         session == null || left == null ? () -> {} : resume(session, left, backlog);
-    if (!backlog.isEmpty()) {
+    if (isDue) {
       parts.background().execute(() -> replay(afterwards));
     }
   }
@@ -458,7 +464,7 @@ final class SessionKeeper {
    * Returns the rest, for after the replay: that needs the write leases which a resumption ends.
    */
   private Runnable resume(MetaSession session, StateRecord.Session left, Backlog backlog) {
-    ReplayRecord.Numbers open = left.nextSequence() == 0 ? backlog.openNumbers(left.id()) : null;
+    ReplayRecord.Numbers open = inheritedNumbers;
     if (open == null) {
       session.resume(left.nonce(), left.nextSequence() != 0);
       session.prefetchIds();

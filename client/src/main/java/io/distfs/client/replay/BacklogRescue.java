@@ -1,6 +1,7 @@
 package io.distfs.client.replay;
 
 import io.distfs.client.behind.Foreseen;
+import io.distfs.client.block.BlockBuffers;
 import io.distfs.client.file.FileServices;
 import io.distfs.client.journal.Backlog;
 import io.distfs.client.journal.ReplayRecord.Change;
@@ -10,8 +11,8 @@ import io.distfs.client.namespace.DirtyOutcomes;
 import io.distfs.client.rescue.Rescue;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.ByteRange;
-import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.transport.Payload;
@@ -19,13 +20,16 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /** Turns the steps that a replay could not send into a loss, and saves their data. */
 record BacklogRescue(FileServices files, DirtyOutcomes outcomes) {
   /** Returns when the loss is recorded, and the memory of the chunks is not needed any more. */
   void save(List<Step> lost, Backlog backlog) {
+    FsException cause = new FsException(Errno.EIO, "a change did not reach the servers");
+    if (!lost.isEmpty()) {
+      files.ledger().addMountError(cause); // first: the journal is emptied even if the rest fails
+    }
     List<Foreseen> changes = new ArrayList<>();
     List<Rescue.Unsent> contents = new ArrayList<>();
     Set<InodeId> failed = new LinkedHashSet<>();
@@ -38,11 +42,7 @@ record BacklogRescue(FileServices files, DirtyOutcomes outcomes) {
       }
     }
     contents.forEach(content -> failed.add(content.inode()));
-    FsException cause = new FsException(Errno.EIO, "written data did not reach the servers");
-    for (InodeId file : failed) {
-      files.events().lostFile(file, cause);
-      files.ledger().addMountError(cause);
-    }
+    failed.forEach(file -> files.events().lostFile(file, cause));
     outcomes.report(changes, contents);
     files.rescue().awaitSaved();
   }
@@ -52,12 +52,20 @@ record BacklogRescue(FileServices files, DirtyOutcomes outcomes) {
     if (!change.hasBlocks() || !(change.mutation() instanceof Mutation.WriteData write)) {
       return change.mutation();
     }
-    Map<BlockId, ByteBuffer[]> blocks = StepCommands.blocksOf(change, files.transfer(), backlog);
-    blocks.forEach((block, bytes) -> files.rescue().blocks().add(block, Payload.of(bytes)));
-    if (!blocks.isEmpty()) {
+    List<Chunk> chunks = backlog.entries(change.chunks(), Chunk.class);
+    if (chunks.size() == change.chunks().size()) {
+      ByteBuffer[] bytes = files.transfer().bytesOf(chunks);
+      int at = 0;
+      for (BlockInfo block : write.blocks()) {
+        files
+            .rescue()
+            .blocks()
+            .add(block.block(), Payload.of(BlockBuffers.slice(bytes, at, block.logicalLength())));
+        at += block.logicalLength();
+      }
       return write;
     }
-    for (Chunk chunk : backlog.entries(change.chunks(), Chunk.class)) {
+    for (Chunk chunk : chunks) {
       contents.add(unsent(new Step.Buffered(change.order(), List.of(chunk)), backlog));
     }
     return new Mutation.WriteData(write.inode(), List.of(), List.of(), write.mtime());

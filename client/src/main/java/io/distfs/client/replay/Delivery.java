@@ -53,7 +53,10 @@ final class Delivery {
   private final Deque<Step> steps = new ArrayDeque<>();
   private final Set<InodeId> failedFiles = new HashSet<>();
 
-  private int commandCount;
+  /** The first positions of the steps at which the last successor has died. */
+  private final Set<Long> suspects = new HashSet<>();
+
+  private final @Nullable Attempt fatal;
 
   /** Null unless the steps are checked. */
   private final @Nullable ExpectedVersions versions;
@@ -68,6 +71,15 @@ final class Delivery {
         .takeWhile(step -> backlog.precedesDamage(step.order()))
         .filter(this::isSendable)
         .forEach(steps::add);
+    fatal = backlog.get(Attempt.KEY, Attempt.class);
+    if (fatal != null) {
+      long first = fatal.position();
+      steps.stream()
+          .map(Delivery::positionOf)
+          .dropWhile(position -> position != first)
+          .limit(fatal.steps())
+          .forEach(suspects::add);
+    }
   }
 
   /** Pages are merged with what they were read from, which only the dead daemon knew. */
@@ -87,7 +99,7 @@ final class Delivery {
   void run(Consumer<Step> superseded) {
     while (!steps.isEmpty()) {
       List<Step> batch = nextBatch();
-      if (backlog.isFatal(positionOf(batch.getFirst()))) {
+      if (isSuspect(batch.getFirst()) && fatal != null && fatal.isSecond()) {
         throw new FsException(Errno.EIO, "two daemons have died while sending the next one");
       }
       if (versions != null) {
@@ -95,13 +107,11 @@ final class Delivery {
       } else {
         resend(batch);
       }
-      commandCount++;
     }
   }
 
-  /** Whether the next step may be from the command that has killed the last successor. */
-  private boolean isSuspect() {
-    return backlog.hasKilled() && commandCount < Together.PARTS_MAX;
+  private boolean isSuspect(Step step) {
+    return suspects.contains(positionOf(step));
   }
 
   private static long positionOf(Step step) {
@@ -112,7 +122,8 @@ final class Delivery {
     List<Step> batch = new ArrayList<>(List.of(steps.remove()));
     int bytes = bytesOf(batch.getFirst());
     while (!steps.isEmpty()
-        && !isSuspect()
+        && !isSuspect(batch.getFirst())
+        && !isSuspect(steps.element())
         && batch.size() < Together.PARTS_MAX
         && bytes + bytesOf(steps.element()) <= COMMAND_BYTES_MAX) {
       bytes += bytesOf(steps.element());
@@ -170,7 +181,7 @@ final class Delivery {
               whole.length() - done,
               0,
               whole.mtime());
-      done += ((Result.Advanced) await(() -> submit(step, () -> rest, List.of()))).done();
+      done += ((Result.Advanced) await(() -> submit(List.of(step), () -> rest, List.of()))).done();
     }
     metadata.changes().removeReservation(step.reservation().position());
   }
@@ -220,15 +231,16 @@ final class Delivery {
   private Result send(List<Step> batch, Supplier<Mutation> command) {
     List<Long> positions =
         batch.stream().flatMap(step -> step.entries().stream()).map(Entry::position).toList();
-    return await(() -> submit(batch.getFirst(), command, positions));
+    return await(() -> submit(batch, command, positions));
   }
 
   private CompletableFuture<Outcome> submit(
-      Step first, Supplier<Mutation> command, List<Long> positions) {
+      List<Step> batch, Supplier<Mutation> command, List<Long> positions) {
+    Step first = batch.getFirst();
     return metadata
         .changes()
         .attempt(
-            new Attempt(positionOf(first), isSuspect()),
+            new Attempt(positionOf(first), batch.size(), isSuspect(first)),
             () -> session.submitPatiently(command.get(), positions));
   }
 

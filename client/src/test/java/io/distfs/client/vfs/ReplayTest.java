@@ -16,6 +16,7 @@ import io.distfs.client.meta.MetaSession;
 import io.distfs.client.meta.MetadataClient;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.AttributeChange;
+import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileLock;
 import io.distfs.shared.fs.FileName;
@@ -188,6 +189,47 @@ final class ReplayTest {
   }
 
   @Test
+  void aTornAppendAloneLeavesNoNumberToBeUsedTwice() {
+    Vfs.OpenFile log = client.append("old");
+    List<MemoryJournal> moments = new CopyOnWriteArrayList<>();
+    MemoryJournal first = journal;
+    first.onPut =
+        record -> {
+          if (record instanceof ReplayRecord.Chunk) {
+            moments.add(first.copy());
+          }
+        };
+    client.write(log, 0, LARGE);
+
+    var _ = succeed(moments.getFirst());
+
+    await()
+        .until(() -> cluster.applied().stream().anyMatch(Mutation.ResumeSession.class::isInstance));
+    rename("old", "moved");
+    assertNothingIsLost();
+    assertReadElsewhere(cluster, "moved", OTHER);
+  }
+
+  @Test
+  void aPredictionThatIncludesAnotherMountsChangeIsNotExpected() {
+    Vfs.OpenFile file = client.append("old");
+    client.write(file, 0, SMALL);
+    Attributes before = cluster.attributes(file.inode());
+    var write = new Mutation.WriteData(file.inode(), List.of(), List.of(), OLD);
+    ChangeJournal changes = metadata().changes();
+    long position = changes.nextPosition();
+    List<Attributes> after = List.of(before.withVersion(before.version() + 2));
+
+    changes.addChange(
+        metadata().session(),
+        new ReplayRecord.Change(position, position, write, after, List.of(), 0),
+        true);
+
+    assertThat(changeOf(Mutation.WriteData.class).after().getFirst().version())
+        .isEqualTo(before.version() + 1);
+  }
+
+  @Test
   void aSuccessorKnowsWhichRequestsHaveTakenEffect() {
     CompoundCall.run(1, () -> rename("old", "answered"));
     daemon.answered(1);
@@ -317,14 +359,14 @@ final class ReplayTest {
     rename("old", "moved");
     long renamed = changeOf(Mutation.Rename.class).position();
     MemoryJournal left = journal.copy();
-    left.put(new ReplayRecord.Attempt(changeOf(Mutation.MakeNode.class).position(), false));
+    left.put(new ReplayRecord.Attempt(changeOf(Mutation.MakeNode.class).position(), 3, false));
     List<StateRecord> written = new CopyOnWriteArrayList<>();
     left.onPut = written::add;
 
     var _ = succeed(left);
 
     assertNothingIsLost();
-    assertThat(written).contains(new ReplayRecord.Attempt(renamed, true));
+    assertThat(written).contains(new ReplayRecord.Attempt(renamed, 1, true));
   }
 
   @Test
@@ -333,7 +375,7 @@ final class ReplayTest {
     rename("old", "moved");
     save("after", OTHER);
     journal = journal.copy();
-    journal.put(new ReplayRecord.Attempt(changeOf(Mutation.Rename.class).position(), true));
+    journal.put(new ReplayRecord.Attempt(changeOf(Mutation.Rename.class).position(), 1, true));
 
     survive(End.DAEMON, _ -> {});
 

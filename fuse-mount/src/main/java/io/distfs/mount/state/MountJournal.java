@@ -10,6 +10,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -121,14 +122,30 @@ public final class MountJournal implements StateJournal {
   }
 
   /** This process is the owner, and is about to record this incarnation. */
-  void begin(long next) {
+  void begin(long next, long fileBytes) {
     if (!isKept()) {
       discard(replayMemory);
     }
     WORD.setVolatile(header, 0L, next + 1);
-    var _ = replayRecords.load(); // the last owner may have trimmed them since they were read
+    discardUnusedChunks(
+        replayRecords.load(), fileBytes); // anew: the last owner may have trimmed the slots
     replayRecords.beginWriting();
     records.beginWriting();
+  }
+
+  /** The free chunks of a predecessor would stay resident: no pool knows them. */
+  private void discardUnusedChunks(List<StateRecord> kept, long fileBytes) {
+    BitSet used = new BitSet();
+    for (StateRecord record : kept) {
+      if (record instanceof ReplayRecord.Chunk chunk) {
+        used.set(chunk.index());
+      }
+    }
+    for (int index = 0; CHUNKS + (long) index * CHUNK_BYTES < fileBytes; index++) {
+      if (!used.get(index)) {
+        discard(memoryOf(index));
+      }
+    }
   }
 
   /** Ends all writing, unless there was a write after that count. */

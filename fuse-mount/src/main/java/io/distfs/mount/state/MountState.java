@@ -77,12 +77,8 @@ public final class MountState {
 
   private MountState(int descriptor) {
     this.descriptor = descriptor;
-    try (FileChannel file = channel()) {
-      if (file.size() < BYTES) {
-        throw new FsException(Errno.EBADMSG, "the mount state has only " + file.size() + " bytes");
-      }
-    } catch (IOException e) {
-      throw notMapped(e);
+    if (fileBytes() < BYTES) {
+      throw new FsException(Errno.EBADMSG, "the mount state has only " + fileBytes() + " bytes");
     }
     memory = map(0, BYTES + SettingsArea.BYTES);
     records =
@@ -92,6 +88,14 @@ public final class MountState {
             memory.asSlice(REPLAY_KEPT),
             memory.asSlice(RECORDS, BYTES - RECORDS));
     settings = new SettingsArea(memory.asSlice(SETTINGS), memory.asSlice(BYTES));
+  }
+
+  private long fileBytes() {
+    try (FileChannel file = channel()) {
+      return file.size();
+    } catch (IOException e) {
+      throw notMapped(e);
+    }
   }
 
   private FileChannel channel() throws IOException {
@@ -121,7 +125,7 @@ public final class MountState {
       LibC.FTRUNCATE.call(descriptor, BYTES);
       MountState state = new MountState(descriptor);
       state.memory.set(JAVA_LONG, OWNER, state.self.word());
-      state.records.begin(0);
+      state.records.begin(0, 0);
       return state;
     } catch (FsException e) {
       FileDescriptors.close(descriptor);
@@ -229,7 +233,7 @@ public final class MountState {
     try {
       // First, or a crash in between would find them outdated.
       writeSettings(incarnation);
-      records.begin(incarnation);
+      records.begin(incarnation, fileBytes());
       WORD.setVolatile(memory, INCARNATION, incarnation);
     } finally {
       lock.unlock();

@@ -105,7 +105,11 @@ final class ReplayCodec implements RecordSlots.Format {
           .add(
               11,
               Attempt.class,
-              io -> new Attempt(io.i64(Attempt::position), io.flag("isSecond", Attempt::isSecond)))
+              io ->
+                  new Attempt(
+                      io.i64(Attempt::position),
+                      io.i32(Attempt::steps),
+                      io.flag("isSecond", Attempt::isSecond)))
           .add(12, Damaged.class, io -> new Damaged(io.i64(Damaged::id), io.i64(Damaged::order)))
           .build();
 

@@ -65,7 +65,7 @@ class ReplayRecordsTest {
               "08 0100000000000000 01 0100 0200000000000000 01 0300000000000000 00"),
           Map.entry(new ReplayRecord.Applied(1, INODE), "09 0100000000000000 01 0900000000000000"),
           Map.entry(new ReplayRecord.Locked(SESSION, 1), "0a 0500000000000000 0100000000000000"),
-          Map.entry(new ReplayRecord.Attempt(1, true), "0b 0100000000000000 01"),
+          Map.entry(new ReplayRecord.Attempt(1, 2, true), "0b 0100000000000000 02000000 01"),
           Map.entry(new Damaged(1, 2), "0c 0100000000000000 0200000000000000"));
 
   private final ByteBuffer memory = ByteBuffer.allocate(1 << 16);
@@ -164,8 +164,19 @@ class ReplayRecordsTest {
 
     MountJournal afterRollback = journalOf(state, 1);
     assertThat(afterRollback.load()).containsExactly(mark);
-    afterRollback.begin(2);
+    afterRollback.begin(2, 0);
     assertThat(afterRollback.load()).containsExactly(mark);
+  }
+
+  @Test
+  void aSuccessorGivesBackTheChunksWithoutARecord() {
+    MountState state = MountState.create();
+    state.records().chunk(0).putLong(0, 1);
+    state.records().chunk(1).putLong(0, 2);
+    state.records().put(chunk(1, 1));
+    state.begin(1);
+    assertThat(state.records().chunk(0).getLong(0)).isOne();
+    assertThat(state.records().chunk(1).getLong(0)).isZero();
   }
 
   /** As a successor sees it, whose predecessor had this incarnation. */

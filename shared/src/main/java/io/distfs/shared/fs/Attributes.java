@@ -194,6 +194,12 @@ public record Attributes(
         trashedLinks);
   }
 
+  /** Internal: the same with another version. */
+  public Attributes withVersion(long other) {
+    return new Attributes(
+        inode, mode, nlink, uid, gid, rdev, size, content, times, other, bare, flags, trashedLinks);
+  }
+
   /** The next version, with so many links and these times. */
   public Attributes next(int links, Times others) {
     return new Attributes(
