@@ -204,6 +204,8 @@ launch() {
     archive=$(class_archive "$name" "$folder" "$usual_argument") && [[ -e $archive ]]; then
     options+=("-XX:SharedArchiveFile=$archive") # only read: it has most of what any run loads
   fi
+  # The JVM otherwise checks only the header of a cache or archive, and crashes on damage further in.
+  options+=(-XX:+VerifySharedSpaces)
   options+=(-Xlog:cds=off -Xlog:cds+dynamic=off -Xlog:aot=off)
 
   # JRaft takes the JVM's own signal for suspending threads (SIGUSR2) for itself and answers it with

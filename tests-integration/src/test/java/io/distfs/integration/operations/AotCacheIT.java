@@ -57,6 +57,20 @@ class AotCacheIT {
     assertThat(output.lines().skip(1)).singleElement().asString().startsWith("distfs-server ");
   }
 
+  @Test
+  void damageBehindAnIntactHeaderCostsOnlyTime() {
+    String output =
+        startAfter(
+            """
+            rm "$cache"
+            DISTFS_JAVA_OPTS="-XX:AOTMode=record -XX:AOTConfiguration=profile ${aot_options[*]}" bin/distfs-server -V >log
+            DISTFS_JAVA_OPTS="-XX:AOTMode=create -XX:AOTConfiguration=profile -XX:AOTCache=$cache ${aot_options[*]}" bin/distfs-server -V >log
+            dd if=/dev/zero of="$cache" bs=1M seek=1 count=4 conv=notrunc status=none
+            """);
+
+    assertThat(output).contains("-XX:AOTCache=", "distfs-server ");
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {
