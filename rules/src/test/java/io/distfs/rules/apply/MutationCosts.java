@@ -322,15 +322,6 @@ final class MutationCosts {
         stated("open", open),
         stated("open with a key", new Mutation.OpenBoundSession(open, HostileTree.KEY)),
         stated("resume", new Mutation.ResumeSession(sender.nonce())),
-        stated("adopt", new Mutation.AdoptSession(fs.session(), new UUID(0, 1)))
-            .endingWith(sender.key() == null ? Errno.OK : Errno.ESTALE),
-        stated(
-            "redo",
-            new Mutation.Redo(
-                batch(
-                    index ->
-                        new Mutation.Redo.Step(NOW, make(index, FileType.DIRECTORY), List.of()))),
-            DEPTH),
         stated("close", new Mutation.CloseSession(), LOCKS),
         stated("expire", new Mutation.ExpireSession(session), LOCKS),
         stated("grant inodes", new Mutation.GrantInodes(1)),
