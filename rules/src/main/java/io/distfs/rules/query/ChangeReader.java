@@ -31,11 +31,13 @@ final class ChangeReader {
 
   private final MetaReader reader;
   private final long older;
+  private final long newer;
   private final Set<InodeId> marked = new LinkedHashSet<>();
 
-  private ChangeReader(MetaReader reader, long older) {
+  private ChangeReader(MetaReader reader, long older, long newer) {
     this.reader = reader;
     this.older = older;
+    this.newer = newer;
   }
 
   static Answer read(MetaReader reader, Query.ChangedDirectories query) {
@@ -46,7 +48,7 @@ final class ChangeReader {
         query.position().length() == 0 ? Keys.of(top, 0) : query.position().toByteArray();
     Refusal.when(
         position.length != 2 * Long.BYTES || Keys.numberAt(position, 0) > top, Errno.EINVAL);
-    return new ChangeReader(reader, Math.min(first, second))
+    return new ChangeReader(reader, Math.min(first, second), top + 1)
         .page(Keys.numberAt(position, 0), Keys.numberAt(position, Long.BYTES));
   }
 
@@ -93,9 +95,21 @@ final class ChangeReader {
       for (SnapshotLinks.Link link; (link = links.next()) != null; ) {
         if (links.shown(link, older) != null && marked.add(link.directory())) {
           Refusal.when(marked.size() > Answer.Changed.DIRECTORIES_MAX, Errno.E2BIG);
-          open.push(link.directory());
+          if (!hasChanged(link.directory())) {
+            open.push(link.directory());
+          }
         }
       }
     }
+  }
+
+  /** Then a climb starts there anyway. Otherwise each page of a deep chain would pass all of it. */
+  private boolean hasChanged(InodeId directory) {
+    byte[] key = Keys.of(directory);
+    return reader.firstKey(
+            Table.HISTORY,
+            HistoryKey.of(Table.INODE, key, older),
+            HistoryKey.of(Table.INODE, key, newer))
+        != null;
   }
 }

@@ -7,9 +7,11 @@ import io.distfs.rules.query.NamespaceReader;
 import io.distfs.rules.query.ReachCache;
 import io.distfs.rules.query.ScopedReader;
 import io.distfs.rules.query.Space;
+import io.distfs.rules.row.Level;
 import io.distfs.rules.row.MetaReader;
 import io.distfs.rules.row.MetaStore;
 import io.distfs.shared.error.Errno;
+import io.distfs.shared.fs.ByteString;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SnapshotIds;
 import io.distfs.shared.key.ScopedKey;
@@ -117,6 +119,33 @@ class RowCountTest {
   @Test
   void aWalkDownASnapshotIsLinearInTheDepth() {
     assertThat(rowsOfWalk(LARGE)).isLessThanOrEqualTo(11 * rowsOfWalk(SMALL));
+  }
+
+  @Test
+  void aDiffOfARemovedChainIsLinearInTheDepth() {
+    assertThat(rowsOfDiff(10 * LARGE)).isLessThanOrEqualTo(11 * rowsOfDiff(LARGE));
+  }
+
+  private static long rowsOfDiff(int depth) {
+    Scenario fs = new Scenario(Level.HIGHEST);
+    fs.ok(new Mutation.GrantInodes(depth));
+    List<InodeId> chain = new ArrayList<>(List.of(InodeId.ROOT));
+    while (chain.size() <= depth) {
+      chain.add(fs.mkdir(chain.getLast(), "d"));
+    }
+    Mutation take = new Mutation.TakeSnapshot(InodeId.ROOT, null);
+    InodeId older = SnapshotIds.of(Scenario.granted(fs.ok(take)), InodeId.ROOT);
+    chain.subList(0, depth).reversed().forEach(parent -> fs.ok(fs.rmdir(parent, "d")));
+    InodeId newer = SnapshotIds.of(Scenario.granted(fs.ok(take)), InodeId.ROOT);
+    RowCounter counter = new RowCounter();
+    ByteString position = ByteString.EMPTY;
+    do {
+      Query page = new Query.ChangedDirectories(older, newer, position);
+      position =
+          ((Answer.Changed) answer(counter.reading(fs.store()), null, new ReachCache(), page))
+              .position();
+    } while (position.length() > 0);
+    return counter.rows();
   }
 
   /** With the queries of a restore, from a scoped key. */
