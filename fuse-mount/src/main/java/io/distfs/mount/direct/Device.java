@@ -27,7 +27,7 @@ final class Device {
   private final UnansweredRequests unanswered;
 
   Device(int descriptor) {
-    this(descriptor, new UnansweredRequests(StateJournal.NONE, null));
+    this(descriptor, new UnansweredRequests(StateJournal.NONE, null, null));
   }
 
   Device(int descriptor, UnansweredRequests unanswered) {

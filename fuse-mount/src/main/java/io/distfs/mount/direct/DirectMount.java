@@ -58,6 +58,7 @@ public final class DirectMount implements FuseAdapter {
       @Nullable Recording recording) {
     Negotiation negotiation = connection.negotiation;
     StateJournal journal = recording == null ? StateJournal.NONE : recording.state.records();
+    ResumableClient client = recording == null ? null : recording.client;
     this.device =
         new Device(
             connection.descriptor,
@@ -65,7 +66,8 @@ public final class DirectMount implements FuseAdapter {
                 journal,
                 recording == null || negotiation.has(Feature.HAS_RESEND)
                     ? null
-                    : recording.state.requests()));
+                    : recording.state.requests(),
+                client));
     ShortReplies shortReplies = new ShortReplies(device);
     this.killed =
         new KilledCallers(
@@ -104,7 +106,8 @@ public final class DirectMount implements FuseAdapter {
                 kernel,
                 new RefusedCreates(),
                 directories,
-                new Handles(journal, recording == null ? null : recording.client)));
+                new Handles(journal, client),
+                new ResentOutcomes(client)));
     this.workers =
         new Workers(
             device,

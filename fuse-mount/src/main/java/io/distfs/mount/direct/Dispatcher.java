@@ -4,6 +4,7 @@ import static io.distfs.mount.direct.KernelStructs.INTERRUPT_IN;
 import static io.distfs.mount.direct.KernelStructs.at;
 
 import io.distfs.client.call.CompoundCall;
+import io.distfs.client.journal.ReplayRecord.Applied;
 import io.distfs.client.journal.StateRecord;
 import io.distfs.client.vfs.ResumableClient;
 import io.distfs.client.vfs.Vfs;
@@ -18,6 +19,8 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.key.UserMapping;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,6 +32,7 @@ final class Dispatcher implements Workers.Dispatch {
 
   private final HandleTable<OpenFile> open;
   private final Handles handles;
+  private final ResentOutcomes resent;
   private final KernelFiles kernel;
   private final NodeOperations nodes;
   private final NameOperations names;
@@ -64,11 +68,13 @@ final class Dispatcher implements Workers.Dispatch {
       KernelFiles kernel,
       RefusedCreates refusedCreates,
       DirectoryNodes directories,
-      Handles handles) {}
+      Handles handles,
+      ResentOutcomes resent) {}
 
   Dispatcher(Vfs vfs, FuseSettings settings, SyncOperations syncs, Parts parts) {
     this.syncs = syncs;
     this.handles = parts.handles();
+    this.resent = parts.resent();
     this.kernel = parts.kernel();
     this.open = handles.files();
     Beliefs beliefs = parts.kernel().beliefs(parts.directories());
@@ -101,7 +107,7 @@ final class Dispatcher implements Workers.Dispatch {
         refuse(exchange);
         return;
       }
-      CompoundCall.run(() -> serve(exchange));
+      CompoundCall.run(ResentRequests.original(exchange.unique()), () -> serve(exchange));
     } catch (FsException e) {
       LOG.debug("request {}: {}", exchange.opcode(), e.getMessage());
       exchange.errorUnlessAnswered(
@@ -110,11 +116,13 @@ final class Dispatcher implements Workers.Dispatch {
   }
 
   private void serve(Exchange exchange) {
-    if (ResentRequests.isResent(exchange.unique())) {
-      admitResent(exchange);
+    exchange.mapCallers(mapping);
+    Applied applied = ResentRequests.isResent(exchange.unique()) ? admitResent(exchange) : null;
+    if (applied != null) {
+      complete(exchange, applied.inode());
+      return;
     }
     if (mapping.isMapping()) {
-      exchange.mapCallers(mapping);
       mapped.check(exchange);
     }
     dispatch(exchange);
@@ -123,21 +131,31 @@ final class Dispatcher implements Workers.Dispatch {
   /** Continues with a predecessor's handles. */
   void inherit(ResumableClient.Reopened reopened) {
     handles.inherit(reopened);
+    resent.inherit(reopened.left());
     reopened.files().values().forEach(kernel::inherit);
     reopened.left().all(StateRecord.DirectoryNode.class).forEach(directoryNodes::inherit);
   }
 
-  private void admitResent(Exchange exchange) {
+  private @Nullable Applied admitResent(Exchange exchange) {
     switch (handles.takeOpenedBy(exchange.unique())) {
       case StateRecord.FileHandle file -> files.release(file.handle());
       case StateRecord.DirectoryHandle directory -> directories.release(directory.handle());
       case null, default -> {}
     }
-    if (!ResentRequests.isRepeatable(exchange)) {
-      throw new FsException(Errno.EIO, "outcome unknown: the daemon died during this request");
-    }
-    if (ResentRequests.changesAttributes(exchange)) {
-      CompoundCall.noteChange(); // the dead daemon may have sent it
+    return resent.find(exchange);
+  }
+
+  /** Responds to a request whose change a dead daemon has made. */
+  private void complete(Exchange exchange, @Nullable InodeId created) {
+    switch (exchange.opcode()) {
+      case Opcodes.CREATE -> files.completeCreate(exchange, Objects.requireNonNull(created));
+      case Opcodes.MKNOD, Opcodes.MKDIR, Opcodes.SYMLINK ->
+          names.complete(exchange, Objects.requireNonNull(created));
+      case Opcodes.LINK -> names.complete(exchange, NameOperations.linked(exchange));
+      case Opcodes.WRITE -> files.write(exchange, true);
+      default -> {
+        boolean _ = exchange.ok();
+      }
     }
   }
 
@@ -175,11 +193,11 @@ final class Dispatcher implements Workers.Dispatch {
       case Opcodes.CREATE -> files.create(exchange);
       case Opcodes.TMPFILE -> files.createUnnamed(exchange);
       case Opcodes.READ -> files.read(exchange);
-      case Opcodes.WRITE -> files.write(exchange);
+      case Opcodes.WRITE -> files.write(exchange, false);
       case Opcodes.FLUSH -> files.flush(exchange);
       case Opcodes.RELEASE -> files.release(exchange);
       case Opcodes.FSYNC -> files.sync(exchange);
-      case Opcodes.SYNCFS -> syncs.syncAll(exchange);
+      case Opcodes.SYNCFS -> syncs.syncAll(exchange, resent);
       case Opcodes.DESTROY -> syncs.destroy(exchange);
       case Opcodes.FALLOCATE -> files.allocate(exchange);
       case Opcodes.LSEEK -> files.seek(exchange);

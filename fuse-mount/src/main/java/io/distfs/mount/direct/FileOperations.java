@@ -132,6 +132,12 @@ final class FileOperations {
             () -> CapableCaller.isBoundByMode(exchange.pid())));
   }
 
+  /** Opens the file that a dead daemon has created. Another mount may have written to it since. */
+  void completeCreate(Exchange exchange, InodeId inode) {
+    int flags = exchange.intAt(CREATE_FLAGS) & ~OpenFlags.O_TRUNC;
+    created(exchange, kernel.open(inode, flags, exchange.caller()));
+  }
+
   void createUnnamed(Exchange exchange) {
     int flags = exchange.intAt(CREATE_FLAGS);
     NewMode mode = newMode(exchange);
@@ -198,7 +204,7 @@ final class FileOperations {
     }
   }
 
-  void write(Exchange exchange) {
+  void write(Exchange exchange, boolean isApplied) {
     long handle = exchange.longAt(WRITE_HANDLE);
     OpenFile file = files.get(handle);
     IoRequest request =
@@ -210,7 +216,11 @@ final class FileOperations {
             count -> written(exchange, count));
     var write =
         new KernelFiles.Write(
-            handle, request, exchange.intAt(WRITE_OPEN_FLAGS), () -> beforeWrite(exchange, file));
+            handle,
+            request,
+            exchange.intAt(WRITE_OPEN_FLAGS),
+            () -> beforeWrite(exchange, file),
+            isApplied);
     if ((exchange.intAt(WRITE_FLAGS) & WRITE_CACHE) != 0) {
       kernel.writeBack(write, handles.isFenced(file.inode()));
     } else {

@@ -154,8 +154,16 @@ final class NameOperations {
   }
 
   void link(Exchange exchange) {
-    InodeId inode = exchange.nodes().inode(exchange.longAt(LINK_INODE));
     FileName name = exchange.nameAt(LINK_IN.byteSize());
-    replies.entry(exchange, vfs.link(inode, exchange.node(), name, exchange.caller()));
+    replies.entry(exchange, vfs.link(linked(exchange), exchange.node(), name, exchange.caller()));
+  }
+
+  static InodeId linked(Exchange exchange) {
+    return exchange.nodes().inode(exchange.longAt(LINK_INODE));
+  }
+
+  /** Responds with the entry that a dead daemon has made. */
+  void complete(Exchange exchange, InodeId inode) {
+    replies.entry(exchange, vfs.getAttributes(inode));
   }
 }

@@ -116,8 +116,11 @@ final class Replies {
     boolean _ = send(exchange, ENTRY_OUT.byteSize());
   }
 
+  /** Another mount may have renamed what a dead daemon made for a resent request. */
   private Beliefs.Entry lookedUp(Exchange exchange, Attributes attributes) {
-    return beliefs.lookedUp(exchange.nodeId(), exchange.pid(), attributes);
+    return ResentRequests.isResent(exchange.unique())
+        ? beliefs.uncached(exchange.nodeId(), exchange.pid(), attributes)
+        : beliefs.lookedUp(exchange.nodeId(), exchange.pid(), attributes);
   }
 
   /** As {@link #entry} with what is known only from before: nothing of it may be believed. */

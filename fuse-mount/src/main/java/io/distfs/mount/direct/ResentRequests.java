@@ -8,18 +8,15 @@ import io.distfs.client.journal.StateRecord;
 import io.distfs.mount.adapter.FailedLookups;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
-import io.distfs.shared.libc.OpenFlags;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 
-/** What becomes of the requests that a dead daemon had read. Stateless. */
+/** Has the requests that a dead daemon had read delivered again, or fails them. Stateless. */
 final class ResentRequests {
   /** FUSE_UNIQUE_RESEND. */
   private static final long RESENT = Long.MIN_VALUE;
 
-  private static final long WRITE_OPEN_FLAGS = at(KernelStructs.WRITE_IN, "flags");
-  private static final long OPEN_FLAGS = at(KernelStructs.OPEN_IN, "flags");
   private static final long RELEASE_HANDLE = at(KernelStructs.RELEASE_IN, "fh");
 
   private ResentRequests() {}
@@ -30,49 +27,6 @@ final class ResentRequests {
 
   static long original(long unique) {
     return unique & ~RESENT;
-  }
-
-  /**
-   * Whether it does no harm if the dead daemon has executed it too. An fsync is not: it may have
-   * consumed the error that it was about to return.
-   */
-  static boolean isRepeatable(Exchange request) {
-    return switch (request.opcode()) {
-      case Opcodes.LOOKUP,
-          Opcodes.GETATTR,
-          Opcodes.STATX,
-          Opcodes.READLINK,
-          Opcodes.STATFS,
-          Opcodes.GETXATTR,
-          Opcodes.LISTXATTR,
-          Opcodes.READ,
-          Opcodes.LSEEK,
-          Opcodes.READDIR,
-          Opcodes.READDIRPLUS,
-          Opcodes.OPEN,
-          Opcodes.OPENDIR,
-          Opcodes.FLUSH,
-          Opcodes.RELEASE,
-          Opcodes.RELEASEDIR,
-          Opcodes.GETLK,
-          Opcodes.SETLK,
-          Opcodes.SETLKW,
-          Opcodes.SETATTR,
-          Opcodes.SYNCFS, // sync(2) would ignore the error, and return with changes unsent
-          Opcodes.DESTROY,
-          Opcodes.INTERRUPT ->
-          true;
-      case Opcodes.WRITE ->
-          (request.intAt(WRITE_OPEN_FLAGS) & (OpenFlags.O_APPEND | OpenFlags.O_DSYNC)) == 0;
-      default -> false;
-    };
-  }
-
-  /** Whether a repeatable request changes attributes. */
-  static boolean changesAttributes(Exchange request) {
-    return request.opcode() == Opcodes.SETATTR
-        || (request.opcode() == Opcodes.OPEN
-            && (request.intAt(OPEN_FLAGS) & OpenFlags.O_TRUNC) != 0);
   }
 
   /** Has the kernel deliver them again. */

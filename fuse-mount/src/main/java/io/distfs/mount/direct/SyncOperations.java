@@ -23,9 +23,10 @@ final class SyncOperations {
     this.limit = limit;
   }
 
-  void syncAll(Exchange exchange) {
+  void syncAll(Exchange exchange, ResentOutcomes resent) {
     int caller = exchange.pid();
     new HeldSync(limit, () -> isInSyncfs(caller)).run(vfs::syncAll);
+    resent.reportToSyncfs(exchange);
     boolean _ = exchange.ok();
   }
 

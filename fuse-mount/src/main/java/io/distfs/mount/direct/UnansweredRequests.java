@@ -2,6 +2,7 @@ package io.distfs.mount.direct;
 
 import io.distfs.client.journal.StateJournal;
 import io.distfs.client.journal.StateRecord;
+import io.distfs.client.vfs.ResumableClient;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
 import java.util.Queue;
@@ -28,12 +29,15 @@ final class UnansweredRequests {
       (int) (KernelStructs.IN_HEADER.byteSize() + KernelStructs.LK_IN.byteSize());
 
   private final StateJournal journal;
+  private final @Nullable ResumableClient client;
   private final Queue<MemorySegment> freeSlots = new ConcurrentLinkedQueue<>();
   private final Set<Long> recorded = ConcurrentHashMap.newKeySet();
 
   /** With memory for more slots than there can be workers, or null if none are needed. */
-  UnansweredRequests(StateJournal journal, @Nullable MemorySegment slots) {
+  UnansweredRequests(
+      StateJournal journal, @Nullable MemorySegment slots, @Nullable ResumableClient client) {
     this.journal = journal;
+    this.client = client;
     if (slots != null) {
       freeSlots.addAll(slotsOf(slots));
     }
@@ -62,6 +66,9 @@ final class UnansweredRequests {
 
   /** After any response. Cheap. */
   void responded(long unique) {
+    if (client != null) {
+      client.answered(ResentRequests.original(unique));
+    }
     if (!recorded.isEmpty() && recorded.remove(unique)) {
       journal.remove(StateRecord.Request.key(unique));
     }

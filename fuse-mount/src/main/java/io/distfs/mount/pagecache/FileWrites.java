@@ -123,21 +123,24 @@ final class FileWrites {
 
   private int store(KernelFiles.Write write, boolean arePages) {
     IoRequest request = write.request();
-    write.preparation().run();
-    // The kernel's idea of where the file ends is not asked: another mount may have appended.
-    long offset = OpenFlags.has(write.flags(), O_APPEND) ? Vfs.AT_END : request.offset();
-    int count;
-    try (var underWay = writes.begin(request.inode(), request.offset(), request.length())) {
-      ByteBuffer bytes = request.buffer().duplicate();
-      count =
-          arePages
-              ? vfs.writePages(request.file(), offset, bytes, underWay::close)
-              : vfs.write(request.file(), offset, bytes, underWay::close);
-    }
+    int count = write.isApplied() ? request.length() : apply(write, arePages);
     if (OpenFlags.has(write.flags(), O_DSYNC)) {
       vfs.sync(request.file(), !OpenFlags.has(write.flags(), O_SYNC_ONLY));
     }
     return count;
+  }
+
+  private int apply(KernelFiles.Write write, boolean arePages) {
+    IoRequest request = write.request();
+    write.preparation().run();
+    // The kernel's idea of where the file ends is not asked: another mount may have appended.
+    long offset = OpenFlags.has(write.flags(), O_APPEND) ? Vfs.AT_END : request.offset();
+    try (var underWay = writes.begin(request.inode(), request.offset(), request.length())) {
+      ByteBuffer bytes = request.buffer().duplicate();
+      return arePages
+          ? vfs.writePages(request.file(), offset, bytes, underWay::close)
+          : vfs.write(request.file(), offset, bytes, underWay::close);
+    }
   }
 
   private void acknowledge(IoRequest request, CachedFile file, int count) {

@@ -78,8 +78,15 @@ public final class KernelFiles implements AutoCloseable {
    *
    * @param flags of open(2), as they are now
    * @param preparation runs first, and may fail the write
+   * @param isApplied whether a dead daemon has written the data, so that only the later steps are
+   *     left
    */
-  public record Write(long handle, IoRequest request, int flags, Runnable preparation) {}
+  public record Write(
+      long handle, IoRequest request, int flags, Runnable preparation, boolean isApplied) {
+    public Write(long handle, IoRequest request, int flags, Runnable preparation) {
+      this(handle, request, flags, preparation, false);
+    }
+  }
 
   public KernelFiles(Vfs vfs, FuseSettings settings, Kernel kernel) {
     this.vfs = vfs;

@@ -13,7 +13,7 @@ public enum RecoveryBug {
       case A_RESENT_APPEND_IS_EXECUTED ->
           List.of(
               new SourceEdit(
-                  "fuse-mount", "mount/direct/ResentRequests", "OpenFlags.O_APPEND", "0"));
+                  "fuse-mount", "mount/direct/ResentOutcomes", "OpenFlags.O_APPEND", "0"));
     };
   }
 }
