@@ -1,6 +1,10 @@
 """Kills a mount's daemon twice while its server is paused, and checks who gets which error.
 
-usage: lost_writes.py PID_FILE MOUNT SERVER_PID
+Either the first daemon or its successor is of 0.4.0, so that an unsent write is lost.
+
+usage: lost_writes.py PID_FILE MOUNT SERVER_PID LAUNCHER_LINK SECOND_LAUNCHER THIRD_LAUNCHER succeeds|fails
+
+The last word is the outcome of an append that the second daemon has read.
 """
 
 import errno
@@ -14,7 +18,10 @@ from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+from daemons import crash
+
 pid_file, here, server = Path(sys.argv[1]), Path(tempfile.mkdtemp(dir=sys.argv[2])), int(sys.argv[3])
+link, second_launcher, third_launcher = map(Path, sys.argv[4:7])
 background = ThreadPoolExecutor(1)
 background_thread = background.submit(threading.get_native_id).result()
 
@@ -28,11 +35,10 @@ def fails(call: Callable[..., object], *arguments: object) -> bool:
     return False
 
 
-def crash() -> None:
-    pid = pid_file.read_text()
-    os.kill(int(pid), signal.SIGKILL)
-    while pid_file.read_text() in (pid, ""):
-        time.sleep(0.01)
+def crash_into(launcher: Path) -> None:
+    link.unlink()
+    link.symlink_to(launcher)
+    crash(pid_file)
 
 
 def write_behind() -> bool:
@@ -55,17 +61,20 @@ second = os.open(here / "written", os.O_WRONLY)
 closed = os.open(here / "written", os.O_WRONLY)
 while not write_behind():
     pass
-crash()
+crash_into(second_launcher)
 
 # The new daemon has to query the server before it can append.
 append = background.submit(fails, os.write, appended, b"once")
 while Path(f"/proc/self/task/{background_thread}/syscall").read_text().split()[1:2] != [hex(appended)]:
     time.sleep(0.01)
 assert fails(os.close, closed), "close reported no loss"  # requests are read in order, so the append has been
-crash()
+crash_into(third_launcher)
 os.kill(server, signal.SIGCONT)
 
-assert append.result(), "a resent append was executed"
+if sys.argv[7] == "succeeds":
+    assert not append.result() and (here / "appended").read_bytes() == b"once"
+else:
+    assert append.result(), "an append that 0.4.0 had read was executed again"
 assert fails(os.pwrite, written, b"next", 11), "the next write reported no loss"
 assert fails(os.fsync, written) and fails(os.fsync, second), "an fsync reported no loss"
 assert fails(os.mkdir, here / "done"), "a job has finished over a loss"

@@ -26,16 +26,15 @@ STATIC = random.Random(1).randbytes(300_000)
 STEP_SECONDS_MAX = 90
 
 # A lookup fails with ENOMEM, so that the kernel keeps submounts.
-READ_ERRORS = {errno.EIO, errno.ENOMEM} if mode == "kill-without-resend" else set()
-WRITE_ERRORS = READ_ERRORS | (set() if mode == "upgrade" else {errno.EIO})
+ERRORS = {errno.EIO, errno.ENOMEM} if mode == "kill-without-resend" else set()
 
 
 class Program(threading.Thread):
     """Repeats a step. Each one that ends without an error has checked or recorded its result."""
 
-    def __init__(self, step: Callable[[int], None], allowed: set[int]) -> None:
+    def __init__(self, step: Callable[[int], None]) -> None:
         super().__init__(name=step.__name__, daemon=True)
-        self.step, self.allowed = step, allowed
+        self.step = step
         self.done = self.errors = 0
         self.longest = 0.0
         self.stopping = threading.Event()
@@ -47,7 +46,7 @@ class Program(threading.Thread):
                 self.step(self.done + self.errors)
                 self.done += 1
             except OSError as error:
-                if error.errno not in self.allowed:
+                if error.errno not in ERRORS:
                     raise
                 self.errors += 1
             self.longest = max(self.longest, time.monotonic() - began)
@@ -162,13 +161,12 @@ def replace_daemon() -> None:
     wait_until(lambda: pid_file.read_text() not in (pid, ""), "a new daemon")
 
 
-writers = [Program(step, WRITE_ERRORS) for step in (append, overwrite, create)]
-reader = Program(read, READ_ERRORS)
-programs = [*writers, reader, Program(lock, READ_ERRORS)]
-if mode == "upgrade":
+reader = Program(read)
+programs = [reader, *map(Program, (append, overwrite, create, lock))]
+if mode != "kill-without-resend":
     database = sqlite3.connect(here / "database", check_same_thread=False)
     database.execute("create table steps (number)")
-    programs.append(Program(transact, set()))
+    programs.append(Program(transact))
 for each in programs:
     each.start()
 await_progress()
@@ -177,7 +175,7 @@ for number in range(count):
     # A new daemon writes behind once it has leases.
     time.sleep(random.Random(number).uniform(0, 1))
     reader.longest = 0
-    if mode == "upgrade":
+    if mode != "kill-without-resend":
         mapping[number] = 1
     replace_daemon()
     await_progress()
@@ -190,11 +188,10 @@ for each in programs:
 assert is_locked_for_others("busy"), "a delegated lock was lost"
 assert os.pread(unlinked, len(STATIC) + 1, 0) == STATIC
 assert sorted(listed + [entry.name for entry in listing]) == sorted(names)
-if mode == "upgrade":
+if mode != "kill-without-resend":
     mapping.flush()
     assert (there / "mapped").read_bytes()[:count] == b"\1" * count
     assert database.execute("pragma integrity_check").fetchall() == [("ok",)]
-if mode != "kill-without-resend":
     assert waiter.poll() is None, "the waiter has stopped waiting"
 os.close(held)
 assert (waiter.wait(STEP_SECONDS_MAX) == 0) == (mode != "kill-without-resend")

@@ -230,9 +230,10 @@ final class KubernetesIT {
                 await eval 'logs mount | grep blok-cache'
                 advances
                 release upgrade --set mount.config.blok-cache=null
-                finish_writer
                 await eval '(($(pod mount name | wc -w) == 1))'
                 kill -KILL "$(kubectl exec ds/distfs-mount -- cat /tmp/serving)"
+                advances
+                finish_writer
                 intact example
                 kubectl rollout status ds/distfs-mount --timeout=3m
                 """))

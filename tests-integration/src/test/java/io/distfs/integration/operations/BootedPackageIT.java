@@ -83,7 +83,8 @@ class BootedPackageIT {
     assertThat(system.run(mount)).isNotEqualTo(mountBefore);
     system.run(underOpenFiles("systemctl reload distfs-mount@mnt-distfs"));
     system.run(underOpenFiles("systemctl restart distfs-mount@mnt-distfs"));
-    system.run(underOpenFiles("kill -KILL $(" + mount + ")"));
+    system.run(underOpenFiles("echo unsent >/mnt/distfs/closed && kill -KILL $(" + mount + ")"));
+    system.run("grep -x unsent /srv/boot/closed");
     system.run(
         underOpenFiles(
             "echo 'bogus: 1' >>/etc/distfs/mount.yaml && ! systemctl reload distfs-mount@mnt-distfs && sed -i '$d' /etc/distfs/mount.yaml"));

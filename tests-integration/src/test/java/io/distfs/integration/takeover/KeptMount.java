@@ -18,7 +18,12 @@ record KeptMount(TestCluster cluster, TestMount mount, Path folder) implements A
   static final String ANY_DEATHS = "-Ddistfs.deathWindowSeconds=0";
 
   static KeptMount of(TestCluster cluster, Path folder, String javaOptions) throws IOException {
-    Path config = Files.writeString(folder.resolve("mount.yaml"), "");
+    return of(cluster, folder, javaOptions, "");
+  }
+
+  static KeptMount of(TestCluster cluster, Path folder, String javaOptions, String yaml)
+      throws IOException {
+    Path config = Files.writeString(folder.resolve("mount.yaml"), yaml);
     return new KeptMount(
         cluster,
         TestMount.kept(
@@ -30,7 +35,7 @@ record KeptMount(TestCluster cluster, TestMount mount, Path folder) implements A
     run(Duration.ofMinutes(5), script);
   }
 
-  private void run(Duration limit, String script) {
+  void run(Duration limit, String script) {
     String servers =
         cluster.servers().stream()
             .map(server -> Long.toString(server.pid()))
@@ -39,6 +44,7 @@ record KeptMount(TestCluster cluster, TestMount mount, Path folder) implements A
     String prelude =
         """
     set -x
+    export PYTHONDONTWRITEBYTECODE=1
     PATH=%s:$PATH M=%s D=%s servers=%s tools=%s
     fails() { local out; if out=$("${@:2}" 2>&1); then return 1; fi; [[ $out == *"$1"* ]]; }
     refused() { local out status=0; out=$("${@:2}" 2>&1) || status=$?; [[ $status == 36 && $out == *"$1"* ]]; }

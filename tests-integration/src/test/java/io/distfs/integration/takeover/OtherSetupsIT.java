@@ -90,15 +90,21 @@ final class OtherSetupsIT {
           cd home
           export HOME=$PWD XDG_RUNTIME_DIR=$PWD DISTFS_CLASS_ARCHIVE=off
           point=$'it\\'s $(a) \\xc3\\xa4'
-          PATH=$PWD/$point/bin:$PATH distfs-mount "$point" --servers %s -o own-root=true --log-file log --pid-file pid
+          PATH=$PWD/$point/bin:$PATH distfs-mount "$point" --servers %1$s -o own-root=true --log-file log --pid-file pid
           echo mine >"$point/f"
           survives pid "$point" ./f
+          distfs-mount witness --servers %1$s --log-file witness.log
+          python3 -B %2$s 3 pid "$point" witness
+          fusermount3 -u witness
           distfs-mount --upgrade --all | grep -F "$point"
           pid=$(<pid)
           fusermount3 -u "$point"
           tail --pid=$pid -f /dev/null
           """
-                  .formatted(cluster.addresses())));
+                  .formatted(
+                      cluster.addresses(),
+                      Checkout.file(
+                          "tests-integration/src/test/resources/tools/busy_writers.py"))));
       Shell.bash(
           script(
               """

@@ -3,12 +3,14 @@ package io.distfs.integration.takeover;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.integration.harness.Checkout;
+import io.distfs.integration.harness.ReleasedBuild;
 import io.distfs.integration.harness.SourceEdit;
 import io.distfs.integration.harness.TestCluster;
 import io.distfs.integration.harness.TestMount;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class RecoveryIT {
   private static final String WITHOUT_RESEND =
       KeptMount.ANY_DEATHS + " -Ddistfs.withoutResend=true";
+  private static final String WRITES_BEHIND = "write-behind: true\n";
 
   @TempDir private static Path shared;
   private static TestCluster cluster;
@@ -28,7 +31,7 @@ final class RecoveryIT {
 
   @BeforeAll
   static void start() {
-    cluster = TestCluster.start(shared.resolve("cluster"), 1);
+    cluster = TestCluster.admittingReleasedMounts(shared.resolve("cluster"), 1);
     other = TestMount.of(cluster, shared.resolve("other"));
   }
 
@@ -42,7 +45,7 @@ final class RecoveryIT {
   }
 
   @Test
-  void nothingIsLostInSilence() throws IOException {
+  void locksMappingsAndListingsOutliveKills() throws IOException {
     try (KeptMount kept = KeptMount.of(cluster, folder, "")) {
       kept.replaceUnderLoad("kill", 2, other);
     }
@@ -55,12 +58,81 @@ final class RecoveryIT {
     }
   }
 
+  @Test
+  void writersNoticeNoKill() throws IOException {
+    try (KeptMount kept = KeptMount.of(cluster, folder, "", WRITES_BEHIND)) {
+      killUnderWriters(kept, 3, "", "");
+    }
+  }
+
   @Tag("full")
   @Test
-  void aHundredKillsLoseNothingInSilence() throws IOException {
-    try (KeptMount kept = KeptMount.of(cluster, folder, KeptMount.ANY_DEATHS)) {
-      kept.replaceUnderLoad("kill", 100, other);
+  void writersNoticeNoneOfAHundredKills() throws IOException {
+    try (KeptMount kept = KeptMount.of(cluster, folder, KeptMount.ANY_DEATHS, WRITES_BEHIND)) {
+      killUnderWriters(kept, 100, "", "");
     }
+  }
+
+  @Tag("full")
+  @Test
+  void writersNoticeNoKillWithoutWriteBehind() throws IOException {
+    try (KeptMount kept = KeptMount.of(cluster, folder, "", "write-behind: false")) {
+      killUnderWriters(kept, 3, "", "");
+    }
+  }
+
+  @Tag("full")
+  @Test
+  void writersNoticeNoKillWithALargeBuffer() throws IOException {
+    try (KeptMount kept = KeptMount.of(cluster, folder, "", WRITES_BEHIND + "write-buffer: 5GiB")) {
+      killUnderWriters(kept, 3, "", "");
+    }
+  }
+
+  @Tag("full")
+  @Test
+  void writersNoticeNoKillDuringAnOutage() throws IOException {
+    try (KeptMount kept = KeptMount.of(cluster, folder, "", WRITES_BEHIND)) {
+      killUnderWriters(kept, 3, "", "$server_pids");
+    }
+  }
+
+  @Tag("full")
+  @Test
+  void anOrdinaryUserUnderAQuotaNoticesNoKill() throws IOException {
+    try (KeptMount kept = KeptMount.of(cluster, folder, "", WRITES_BEHIND)) {
+      kept.run(
+          """
+          chmod 755 $D %s
+          install -d -o 65534 $M/${D##*/}
+          distfs set $M/${D##*/} quota=400MiB
+          """
+              .formatted(shared));
+      killUnderWriters(kept, 3, "--user 65534", "");
+    }
+  }
+
+  private void killUnderWriters(KeptMount kept, int kills, String options, String pausedServers) {
+    kept.run(
+        Duration.ofMinutes(4 + kills / 4),
+        """
+        python3 $tools/busy_writers.py %s %d $D/mount.pid $M/${D##*/} %s/${D##*/} %s
+        distfs verify --servers $servers
+        fails '' grep -e ' ERROR ' $D/mount.log
+        """
+            .formatted(options, kills, other.point(), pausedServers));
+  }
+
+  @Test
+  void callsInFlightTakeEffectOnce() throws IOException {
+    try (KeptMount kept = KeptMount.of(cluster, folder, "", "write-behind: false")) {
+      kept.run(resentCalls());
+    }
+  }
+
+  private static String resentCalls() {
+    return "python3 $tools/resent_calls.py $D/mount.pid $M %s $server_pids"
+        .formatted(other.point());
   }
 
   @Tag("full")
@@ -71,16 +143,39 @@ final class RecoveryIT {
     }
   }
 
+  @Tag("full")
   @Test
-  void errorsOutliveASecondKill() throws IOException {
-    try (KeptMount kept = KeptMount.of(cluster, folder, "")) {
+  void theLossesOfAKilledOlderDaemonOutliveASecondKill() throws IOException {
+    loseWrites("$old --upgrade $M", "$new $new succeeds");
+  }
+
+  @Tag("full")
+  @Test
+  void anOlderSuccessorReportsWhatItCannotSend() throws IOException {
+    loseWrites("", "$old $old fails");
+  }
+
+  @Tag("full")
+  @Test
+  void whatAnOlderSuccessorHasReadIsNotExecutedAgain() throws IOException {
+    loseWrites("", "$old $new fails");
+  }
+
+  /** The keeper starts whatever {@code $D/launcher} points to, as after an installation. */
+  private void loseWrites(String preparation, String successors) throws IOException {
+    Path link =
+        Files.createSymbolicLink(folder.resolve("launcher"), Path.of(Checkout.bin("distfs-mount")));
+    try (KeptMount kept =
+        KeptMount.of(cluster, folder, "-Ddistfs.launcher=" + link, WRITES_BEHIND)) {
       kept.run(
           """
-          python3 $tools/lost_writes.py $D/mount.pid $M %d
+          old=%s new=$(type -p distfs-mount)
+          %s
+          python3 $tools/lost_writes.py $D/mount.pid $M $server_pids $D/launcher %s
           kill $(<$D/mount.pid)
           await test ! -e $D/mount.pid
           """
-              .formatted(cluster.servers().getFirst().pid()));
+              .formatted(ReleasedBuild.V0_4_0.bin("distfs-mount"), preparation, successors));
       assertThat(kept.mount().errors()).anyMatch(line -> line.contains("not saved: inode"));
     }
   }
@@ -158,7 +253,7 @@ final class RecoveryIT {
   void aResentAppendThatIsExecutedIsNoticed() throws IOException {
     Path classes = Files.createDirectory(folder.resolve("classes"));
     SourceEdit.compile(RecoveryBug.A_RESENT_APPEND_IS_EXECUTED.edits(), classes);
-    try (KeptMount kept = KeptMount.of(cluster, folder, "")) {
+    try (KeptMount kept = KeptMount.of(cluster, folder, "", "write-behind: false")) {
       kept.run(
           """
           mkdir -p $D/bug/target
@@ -166,13 +261,13 @@ final class RecoveryIT {
           cp -rL %s $D/bug/target
           %s/bin/jar uf $D/bug/target/distfs/lib/distfs-fuse-mount-*.jar -C $D/classes io
           $D/bug/bin/distfs-mount --upgrade $M
-          fails 'a resent append was executed' python3 $tools/lost_writes.py $D/mount.pid $M %d
+          fails 'append has left' %s
           """
               .formatted(
                   Checkout.file("bin"),
                   Checkout.file("target/distfs"),
                   System.getProperty("java.home"),
-                  cluster.servers().getFirst().pid()));
+                  resentCalls()));
     }
   }
 
