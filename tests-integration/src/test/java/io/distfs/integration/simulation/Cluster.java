@@ -101,7 +101,7 @@ final class Cluster {
                 addresses(scenario.get(Knob.SERVERS)),
                 scenario.get(Knob.REPLICAS),
                 Scheduler.current().now());
-    witness = new Witness(simulator, born, coverage);
+    witness = new Witness(simulator, born, scenario.get(Knob.LEVEL), coverage);
     missedChanges = new MissedChanges(this);
     Set<ServerId> founders =
         born.servers().stream().map(ServerInfo::id).collect(Collectors.toSet());
@@ -139,7 +139,7 @@ final class Cluster {
   void startServers() {
     for (ServerInfo founder : born.servers()) {
       SimulatedServer server = addServer();
-      Formatter.format(server.data, born, founder.id());
+      Formatter.format(server.data, born, scenario.get(Knob.LEVEL), founder.id());
       server.platform().logFiles.end = log.end();
       server.start();
     }

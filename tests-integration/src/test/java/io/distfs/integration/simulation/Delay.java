@@ -3,6 +3,7 @@ package io.distfs.integration.simulation;
 import io.distfs.shared.transport.MessageKind;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.random.RandomGenerator;
 
 /**
  * Keeps one kind of request, or of response, in a host for a while. Other messages overtake them.
@@ -11,6 +12,8 @@ final class Delay {
 
   static final int OF_COMMANDS = 0;
   static final int OF_HAND_OVERS = 1;
+  private static final int OF_BLOCKS = 3;
+  private static final int OF_OUTCOMES = 4;
 
   private static final List<Messages> CHOICES =
       List.of(
@@ -35,6 +38,12 @@ final class Delay {
 
   static Delay inMount(int choice) {
     return new Delay(CHOICES.get(choice % KINDS));
+  }
+
+  /** Keeps a mount's changes from being committed, or from being known as committed. */
+  static Delay ofChanges(RandomGenerator random) {
+    int[] choices = {OF_COMMANDS, OF_BLOCKS, OF_OUTCOMES, OF_OUTCOMES};
+    return inMount(choices[random.nextInt(choices.length)]);
   }
 
   /** The leader hears late that a block is compacted or copied, and the file changes meanwhile. */

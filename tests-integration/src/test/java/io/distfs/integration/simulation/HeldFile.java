@@ -14,10 +14,7 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A file that a program keeps open on a {@link LastingMount}. After its first error, only what was
- * fsynced is owed.
- */
+/** A file that a program keeps open on a {@link LastingMount}. */
 final class HeldFile {
   private static final int[] WRITE_BYTES = {10, 10, 3000, 100_000};
   private static final FileLock LOCK =
@@ -43,38 +40,21 @@ final class HeldFile {
     this.observer = observer;
     this.directory = directory;
     this.name = name;
-    handle =
-        mount.open(
-            vfs ->
-                vfs.create(
-                    directory,
-                    name,
-                    SimulatedKernel.FILE,
-                    SimulatedKernel.READ_WRITE,
-                    Credentials.ROOT));
+    handle = mount.create(directory, name);
     inode = mount.repeated(daemon -> daemon.file(handle).inode());
   }
 
   void write(Step step) {
     byte[] bytes = new byte[WRITE_BYTES[step.target() % WRITE_BYTES.length]];
     step.random().nextBytes(bytes);
-    int _ =
-        step.detail() % 2 == 0
-            ? mount.once(daemon -> daemon.kernel().write(daemon.file(handle), Vfs.AT_END, bytes))
-            : mount.repeated(
-                daemon -> daemon.kernel().write(daemon.file(handle), acknowledged.size(), bytes));
+    mount.write(handle, step.detail() % 2 == 0 ? Vfs.AT_END : acknowledged.size(), bytes);
     acknowledged.writeBytes(bytes);
   }
 
   /** An fsync without an error vouches for every byte, and for the lock. */
   void sync() {
     boolean wasTaken = isLocked && !isUnlinked && observerGetsLock();
-    boolean _ =
-        mount.once(
-            daemon -> {
-              daemon.vfs().sync(daemon.file(handle), false);
-              return true;
-            });
+    mount.sync(daemon -> daemon.vfs().sync(daemon.file(handle), false));
     durableBytes = acknowledged.size();
     byte[] found =
         mount.repeated(daemon -> daemon.kernel().read(daemon.file(handle), 0, durableBytes + 1));
@@ -104,12 +84,7 @@ final class HeldFile {
   void unlink() {
     if (!isUnlinked) {
       isUnlinked = true;
-      boolean _ =
-          mount.once(
-              daemon -> {
-                daemon.vfs().unlink(directory, name, Credentials.ROOT);
-                return true;
-              });
+      mount.once(daemon -> daemon.vfs().unlink(directory, name, Credentials.ROOT));
     }
   }
 
@@ -135,18 +110,8 @@ final class HeldFile {
   }
 
   void close() {
-    boolean _ =
-        mount.repeated(
-            daemon -> {
-              daemon.vfs().closeDescriptor(daemon.file(handle), 0);
-              return true;
-            });
+    mount.flush(handle);
     mount.release(handle);
-  }
-
-  /** The adapter turns ESTALE into EIO then. */
-  boolean mayLackItsCreation() {
-    return durableBytes == 0 && mount.repeated(daemon -> daemon.client().hasLostChanges(inode));
   }
 
   /** Its program has got an error, and gives up. */
@@ -160,8 +125,12 @@ final class HeldFile {
     Cluster.awaitTrue(this::observerGetsLock, "the locks of the closed " + name);
   }
 
-  /** After the unmount, which has to name a file that lost bytes after its close. */
-  void check(List<String> unsaved) {
+  /**
+   * After the unmount, which has to name a file that lost bytes after its close.
+   *
+   * @param mayLose whether only what was fsynced is owed
+   */
+  void check(List<String> unsaved, boolean mayLose) {
     if (isUnlinked) {
       return;
     }
@@ -173,7 +142,8 @@ final class HeldFile {
                 .anyMatch(
                     line -> line.startsWith("inode " + inode + ":") || !line.startsWith("inode "));
     require(
-        difference < 0 || (isTold && difference >= durableBytes), "differs at byte " + difference);
+        difference < 0 || (isTold && difference >= (mayLose ? durableBytes : acknowledged.size())),
+        "differs at byte " + difference);
   }
 
   private <T> T observe(Function<Vfs.OpenFile, T> look, T ifAbsent) {

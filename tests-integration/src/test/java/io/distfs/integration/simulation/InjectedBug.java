@@ -166,6 +166,38 @@ record InjectedBug(String name, List<SourceEdit> edits, Supplier<ServerParts> pa
   private static List<InjectedBug> ofSuccession() {
     return List.of(
         inSource(
+            "A_RECORD_IS_SENT_TWICE",
+            List.of(
+                new SourceEdit(
+                    "client",
+                    "client/journal/ChangeJournal",
+                    "records.inherit(record);",
+                    "if (!(record instanceof Sent)) records.inherit(record);"))),
+        inSource(
+            "A_RECORD_IS_SENT_OUT_OF_ORDER",
+            List.of(
+                new SourceEdit(
+                    "client",
+                    "client/replay/Delivery",
+                    "batch.add(steps.remove());",
+                    "batch.add(1, steps.remove());"))),
+        inSource(
+            "A_COMMITTED_CHANGE_IS_REDONE",
+            List.of(
+                new SourceEdit(
+                    "client",
+                    "client/replay/Replay",
+                    "sequence <= adopted.lastApplied()",
+                    "false"))),
+        inSource(
+            "A_REDO_OVERWRITES_ANOTHER_MOUNTS_CHANGE",
+            List.of(
+                new SourceEdit(
+                    "rules",
+                    "rules/apply/RedoRule",
+                    "expected.version() != inode.version",
+                    "false"))),
+        inSource(
             "A_MARK_FOLLOWS_THE_RESPONSE",
             List.of(
                 new SourceEdit(

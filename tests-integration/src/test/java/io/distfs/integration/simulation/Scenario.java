@@ -1,5 +1,6 @@
 package io.distfs.integration.simulation;
 
+import io.distfs.rules.row.Level;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -56,7 +57,9 @@ record Scenario(Map<Knob, Integer> knobs, List<Step> steps) {
     /**
      * Leaders use a {@link RandomGrantPolicy}. No seed chooses it: {@code --random-policy} does.
      */
-    RANDOM_POLICY(0);
+    RANDOM_POLICY(0),
+    /** The feature level. Only {@link SuccessionMaker} chooses another. */
+    LEVEL(Level.HIGHEST);
 
     private final int[] values;
 

@@ -3,22 +3,27 @@ package io.distfs.integration.simulation;
 import static io.distfs.integration.simulation.Action.ABANDON_MOUNT;
 import static io.distfs.integration.simulation.Action.BLACKOUT;
 import static io.distfs.integration.simulation.Action.CHANGE_LEADER;
+import static io.distfs.integration.simulation.Action.CHANGE_TREE;
 import static io.distfs.integration.simulation.Action.CHMOD;
 import static io.distfs.integration.simulation.Action.CHURN_FILE;
 import static io.distfs.integration.simulation.Action.COMPACT;
+import static io.distfs.integration.simulation.Action.CONTEST_TREE;
 import static io.distfs.integration.simulation.Action.CREATE_FILE;
 import static io.distfs.integration.simulation.Action.DELIVER;
 import static io.distfs.integration.simulation.Action.ISOLATE_MOUNT;
 import static io.distfs.integration.simulation.Action.LATE_MESSAGES;
+import static io.distfs.integration.simulation.Action.LEAVE_TREE;
 import static io.distfs.integration.simulation.Action.LIST_LARGE;
 import static io.distfs.integration.simulation.Action.LOOKUP;
 import static io.distfs.integration.simulation.Action.READ;
 import static io.distfs.integration.simulation.Action.REMOVE_FILE;
+import static io.distfs.integration.simulation.Action.ROLL_BACK_DAEMON;
 import static io.distfs.integration.simulation.Action.STAT;
 import static io.distfs.integration.simulation.Action.STAT_IN_LARGE;
 import static io.distfs.integration.simulation.Action.UNLINK;
 import static io.distfs.integration.simulation.Action.UNLINK_IN_LARGE;
 import static io.distfs.integration.simulation.Action.WRITE;
+import static io.distfs.integration.simulation.Action.WRITE_HELD;
 
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -33,16 +38,20 @@ import java.util.stream.Collectors;
 final class SearchOrder {
   /** By the bug's name. */
   static final Map<String, Set<Action>> NEEDED_ACTIONS =
-      Map.of(
-          "REVIVE", Set.of(READ, WRITE, ISOLATE_MOUNT),
-          "MARK", Set.of(STAT, CHMOD, CHANGE_LEADER, LATE_MESSAGES),
-          "HASTY", Set.of(LOOKUP, UNLINK, CHANGE_LEADER),
-          "A_REPACK_DOES_NOT_COMPARE_THE_OLD_BLOCK", Set.of(CHURN_FILE, COMPACT),
-          "THE_GRANT_OF_COMPACTION_IS_SWEPT", Set.of(CHURN_FILE, COMPACT),
-          "PAGES_OF_TWO_LEASES_ARE_JOINED", Set.of(LIST_LARGE),
-          "A_CLAIM_IGNORES_READERS", Set.of(UNLINK_IN_LARGE, STAT_IN_LARGE),
-          "A_BATCH_IS_NOT_FSYNCED", Set.of(DELIVER, BLACKOUT),
-          "ONE_LEASE_BLOCKS_THE_TRASH", Set.of(CREATE_FILE, REMOVE_FILE, ABANDON_MOUNT));
+      Map.ofEntries(
+          Map.entry("REVIVE", Set.of(READ, WRITE, ISOLATE_MOUNT)),
+          Map.entry("MARK", Set.of(STAT, CHMOD, CHANGE_LEADER, LATE_MESSAGES)),
+          Map.entry("HASTY", Set.of(LOOKUP, UNLINK, CHANGE_LEADER)),
+          Map.entry("A_REPACK_DOES_NOT_COMPARE_THE_OLD_BLOCK", Set.of(CHURN_FILE, COMPACT)),
+          Map.entry("THE_GRANT_OF_COMPACTION_IS_SWEPT", Set.of(CHURN_FILE, COMPACT)),
+          Map.entry("PAGES_OF_TWO_LEASES_ARE_JOINED", Set.of(LIST_LARGE)),
+          Map.entry("A_CLAIM_IGNORES_READERS", Set.of(UNLINK_IN_LARGE, STAT_IN_LARGE)),
+          Map.entry("A_BATCH_IS_NOT_FSYNCED", Set.of(DELIVER, BLACKOUT)),
+          Map.entry("ONE_LEASE_BLOCKS_THE_TRASH", Set.of(CREATE_FILE, REMOVE_FILE, ABANDON_MOUNT)),
+          Map.entry("A_COMMITTED_CHANGE_IS_REDONE", Set.of(CHANGE_TREE, WRITE_HELD, LEAVE_TREE)),
+          Map.entry("A_REDO_OVERWRITES_ANOTHER_MOUNTS_CHANGE", Set.of(CHANGE_TREE, CONTEST_TREE)),
+          Map.entry("A_MARK_FOLLOWS_THE_RESPONSE", Set.of(WRITE_HELD, ROLL_BACK_DAEMON)),
+          Map.entry("A_MARK_IS_CLEARED_AT_THE_SEND", Set.of(CHANGE_TREE, ROLL_BACK_DAEMON)));
 
   private SearchOrder() {}
 

@@ -72,8 +72,7 @@ record Simulation(Scenario scenario, long order, Duration patience, Supplier<Ser
     Workload workload = new Workload(cluster, administrator.kernel);
     administrator.configure(workload.treesDirectory);
     workload.mount();
-    CompletableFuture<Void> successions =
-        Successions.start(cluster, workload, administrator.kernel);
+    CompletableFuture<Void> successions = Successions.start(cluster, workload, administrator);
     CompletableFuture<Void> crowd = Crowd.start(cluster, workload, administrator.kernel);
     CompletableFuture<Void> tenants = Tenants.start(cluster, workload, administrator.kernel);
     workload.start();

@@ -1,13 +1,15 @@
 package io.distfs.integration.simulation;
 
+import io.distfs.shared.message.FeatureLevel;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /**
- * Draws scenarios in which a mount's daemon is replaced among calls on open files. Half have no
- * other fault, and so excuse least.
+ * Draws scenarios in which a mount's daemon is replaced, or its session ends, among its calls. Most
+ * have no other fault and nothing that stops a redo, and so excuse least.
  */
 final class SuccessionMaker {
   /** All these seeds, and one in eight of those above. */
@@ -23,8 +25,11 @@ final class SuccessionMaker {
           Action.WRITE_HELD,
           Action.SYNC_HELD,
           Action.CLOSE_HELD,
-          Action.UNLINK_HELD,
-          Action.LOCK_HELD,
+          Action.CHANGE_TREE,
+          Action.CHANGE_TREE,
+          Action.CHANGE_TREE,
+          Action.CHANGE_TREE,
+          Action.INSPECT_TREE,
           Action.PUT,
           Action.STAT);
   private static final List<Action> FAULTS =
@@ -46,9 +51,22 @@ final class SuccessionMaker {
 
   private final RandomGenerator random;
   private final List<Step> steps = new ArrayList<>();
+  private final List<Action> calls = new ArrayList<>(CALLS);
+  private final List<Action> ends =
+      new ArrayList<>(List.of(Action.KILL_DAEMON, Action.KILL_DAEMON, Action.UPGRADE_DAEMON));
 
   private SuccessionMaker(long seed) {
     random = Simulator.stream(seed, "succession");
+    if (random.nextInt(3) == 0) {
+      calls.addAll(List.of(Action.UNLINK_HELD, Action.LOCK_HELD));
+    }
+    switch (random.nextInt(10)) {
+      case 0, 1, 2 -> ends.addAll(Collections.nCopies(2, Action.LEAVE_TREE));
+      case 3, 4 -> ends.addAll(Collections.nCopies(2, Action.CONTEST_TREE));
+      case 5 -> ends.addAll(List.of(Action.LEAVE_TREE, Action.EVICT_TREE));
+      case 6 -> ends.addAll(Collections.nCopies(2, Action.ROLL_BACK_DAEMON));
+      default -> {}
+    }
   }
 
   static boolean takes(long seed) {
@@ -57,25 +75,25 @@ final class SuccessionMaker {
 
   static Scenario of(long seed, Map<Scenario.Knob, Integer> knobs) {
     SuccessionMaker maker = new SuccessionMaker(seed);
-    boolean hasFaults = maker.random.nextBoolean();
+    boolean hasFaults = maker.random.nextInt(3) == 0;
     long at = 0;
     for (int rounds = maker.random.nextInt(2, 7); rounds > 0; rounds--) {
       at = maker.addRound(at, hasFaults);
     }
-    return new Scenario(knobs, maker.steps);
+    Scenario scenario = new Scenario(knobs, maker.steps);
+    return maker.random.nextInt(8) == 0
+        ? scenario.with(Scenario.Knob.LEVEL, FeatureLevel.SAFE_DEFAULTS - 1)
+        : scenario;
   }
 
   /** Returns its end. */
   private long addRound(long from, boolean hasFaults) {
     int burst = any(BURST_MILLIS);
-    for (int calls = random.nextInt(12); calls > 0; calls--) {
-      add(any(CALLS), from + random.nextInt(burst), random.nextInt(4));
+    for (int count = random.nextInt(14); count > 0; count--) {
+      add(any(calls), from + random.nextInt(burst), random.nextInt(4));
     }
     int gap = any(hasFaults ? GAP_MILLIS : GAP_MILLIS.subList(0, GAP_MILLIS.size() - 1));
-    add(
-        random.nextInt(3) == 0 ? Action.UPGRADE_DAEMON : Action.KILL_DAEMON,
-        from + random.nextInt(2 * burst),
-        gap);
+    add(any(ends), from + random.nextInt(burst + burst / 2), gap);
     if (hasFaults && random.nextBoolean()) {
       add(any(FAULTS), from + random.nextInt(burst + gap), random.nextInt(100, 5000));
     }
@@ -83,7 +101,7 @@ final class SuccessionMaker {
   }
 
   private void add(Action action, long at, int target) {
-    steps.add(new Step(at, action, random.nextInt(6), target, random.nextInt(1000)));
+    steps.add(new Step(at, action, random.nextInt(6), target, random.nextInt(1_000_000)));
   }
 
   private <T> T any(List<T> values) {

@@ -109,6 +109,7 @@ final class Troubles {
           all.stream().anyMatch(trouble -> trouble.action.kind == Action.Kind.DISK_FAULT);
       case SPACE_LOW, SPACE_FULL, TRASH_PURGED_EARLY, CLASS_STALLED -> mayLackSpace();
       case QUOTA_NEAR_LIMIT -> scenario.has(Knob.QUOTA_KIB);
+      case UPGRADE_PENDING -> scenario.get(Knob.LEVEL) != Knob.LEVEL.plainest();
       default -> false;
     };
   }

@@ -2,7 +2,6 @@ package io.distfs.integration.simulation;
 
 import io.distfs.integration.simulation.Violation.Invariant;
 import io.distfs.rules.query.StateFacts;
-import io.distfs.rules.row.Level;
 import io.distfs.rules.row.MetaReader;
 import io.distfs.server.metadata.AppliedCommands;
 import io.distfs.server.metadata.MetadataState;
@@ -36,11 +35,11 @@ final class Witness {
   private final List<Consumer<Result>> onResult = new ArrayList<>();
   private final List<Consumer<Command>> onCommand = new ArrayList<>();
 
-  Witness(Simulator simulator, ClusterMap born, Coverage coverage) {
+  Witness(Simulator simulator, ClusterMap born, int level, Coverage coverage) {
     this.simulator = simulator;
     this.coverage = coverage;
     this.process = new SimulatedProcess(simulator, "witness", Duration.ZERO);
-    this.state = MetadataState.open(store, born, Level.HIGHEST);
+    this.state = MetadataState.open(store, born, level);
     state.onApplied(
         (commands, outcomes) ->
             IntStream.range(0, commands.size())
