@@ -139,6 +139,7 @@ final class OwnTree {
   /** A call that leaves no file open. */
   private void call(Set<String> files, Runnable call, Consumer<SortedMap<String, byte[]>> effect) {
     call(files, call, effect, owner::changed);
+    files.forEach(file -> owner.requireCommitted(directory, file, model.files().get(file)));
   }
 
   /** A call that overlaps a loss may have reached the next session, out of order. */

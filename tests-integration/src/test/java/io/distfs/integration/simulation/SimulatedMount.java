@@ -6,7 +6,10 @@ import io.distfs.client.vfs.DistfsClient;
 import io.distfs.client.vfs.Vfs;
 import io.distfs.integration.simulation.Scenario.Knob;
 import io.distfs.integration.simulation.Violation.Invariant;
+import io.distfs.rules.row.Dentry;
+import io.distfs.rules.row.Records;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.key.Scope;
 import io.distfs.shared.runtime.Scheduler;
@@ -117,6 +120,27 @@ final class SimulatedMount {
     void changed(long begunNanos, long endedNanos) {
       if (!writesBehind) {
         doubts.committed(begunNanos, endedNanos);
+      }
+    }
+
+    /**
+     * Without write-behind, the log has a closed file already. Few crashes come soon enough to show
+     * that.
+     *
+     * @param content null if the file is removed
+     */
+    void requireCommitted(InodeId directory, String name, byte @Nullable [] content) {
+      if (writesBehind) {
+        return;
+      }
+      Records records = new Records(cluster.witness.rows());
+      Dentry entry = records.dentry(directory, FileName.of(name));
+      long size = entry == null ? -1 : records.require(entry.inode()).size;
+      if (size != (content == null ? -1 : content.length)) {
+        throw new Violation(
+            Invariant.DURABILITY,
+            "a call on %s in directory %s returns before its commit on %s"
+                .formatted(name, directory, process));
       }
     }
 
