@@ -153,7 +153,7 @@ class ScopedKeysTest {
                     Object _ =
                         aimed instanceof Query query
                             ? metadata.query(query)
-                            : metadata.mutate((Mutation) aimed);
+                            : requireAllParts(metadata.mutate((Mutation) aimed));
                   });
           assertThat(refusal)
               .as("%s", aimed)
@@ -166,6 +166,14 @@ class ScopedKeysTest {
     assertThat(requests).hasSizeGreaterThan(50);
     assertThat(recalls).isEmpty();
     assertThat(rowsOfFiles(rig.cluster)).isEqualTo(before);
+  }
+
+  /** A redo reports its refusal as the outcome of its last step. */
+  private static Result requireAllParts(Result result) {
+    if (result instanceof Result.Parts parts && parts.outcomes().getLast().errno() != Errno.OK) {
+      throw new FsException(parts.outcomes().getLast().errno(), "a step is refused");
+    }
+    return result;
   }
 
   /** These lose what lies outside, and {@link Confinement} watches their responses. */
