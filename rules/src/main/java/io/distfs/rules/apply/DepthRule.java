@@ -6,10 +6,11 @@ import io.distfs.rules.row.Level;
 import io.distfs.rules.row.Limits;
 import io.distfs.rules.row.Refusal;
 import io.distfs.rules.row.UsageRow;
-import io.distfs.shared.cache.LruMap;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.SessionMode;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * Limits the depth of mkdir, since requests that climb to the root hold up all other changes. From
@@ -24,7 +25,7 @@ final class DepthRule {
   private static final int CACHED_MAX = 4096;
 
   /** Exact up to the limit, so that each level of a new chain costs one step. */
-  private final LruMap<InodeId, Integer> depths = new LruMap<>(CACHED_MAX, LruMap.Use.ACCESS);
+  private final Map<InodeId, Integer> depths = new HashMap<>();
 
   void directoryMoved() {
     depths.clear();
@@ -36,6 +37,9 @@ final class DepthRule {
       return;
     }
     int depth = depth(transition, parent) + 1;
+    if (depths.size() >= CACHED_MAX) {
+      depths.clear();
+    }
     depths.put(parent.id, depth - 1);
     if (depth + NewNode.LEVELS_AHEAD_MAX >= Limits.DEPTH_MAX
         && !Sessions.isIn(transition, SessionMode.RESTORING)) {
