@@ -171,8 +171,9 @@ record InjectedBug(String name, List<SourceEdit> edits, Supplier<ServerParts> pa
                 new SourceEdit(
                     "client",
                     "client/journal/ChangeJournal",
-                    "records.inherit(record);",
-                    "if (!(record instanceof Sent)) records.inherit(record);"))),
+                    "Applied last = left.lastApplied();",
+                    "left.all(Sent.class).stream().filter(sent -> sent.applied() == null)"
+                        + ".forEach(sent -> records.remove(sent.key())); Applied last = left.lastApplied();"))),
         inSource(
             "A_RECORD_IS_SENT_OUT_OF_ORDER",
             List.of(

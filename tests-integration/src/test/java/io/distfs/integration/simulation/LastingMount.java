@@ -65,6 +65,7 @@ final class LastingMount {
   private int killsInAttempts;
   private int reports;
   private boolean wasRolledBack;
+  private boolean hasLostReservation;
 
   /** The daemon has died during a call. */
   static final class Died extends RuntimeException {
@@ -111,6 +112,9 @@ final class LastingMount {
     public void remove(StateRecord.Key key) {
       passCrashPoint();
       records.remove(key);
+      hasLostReservation |=
+          key.equals(StateRecord.Session.KEY)
+              && records.values().stream().anyMatch(ReplayRecord.Reservation.class::isInstance);
       isInAttempt &= !key.equals(ReplayRecord.Attempt.KEY);
       passCrashPoint();
     }
@@ -164,9 +168,12 @@ final class LastingMount {
     return kernel;
   }
 
-  /** Whether a successor has had no journal to replay, or may have given a record up. */
+  /**
+   * Whether a successor has had no journal to replay or may have given a record up, or a session
+   * has ended before an fallocate, which cannot be redone.
+   */
   boolean mayLackRecords() {
-    return wasRolledBack || killsInAttempts > 1;
+    return wasRolledBack || killsInAttempts > 1 || hasLostReservation;
   }
 
   /** Grows with each loss that the mount records. */

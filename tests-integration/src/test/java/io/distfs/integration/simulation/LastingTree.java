@@ -164,7 +164,10 @@ final class LastingTree {
     request(
         file,
         resized(file, size),
-        () -> mount.run(daemon -> daemon.vfs().allocate(daemon.file(handle), 0, 0, size)));
+        () -> {
+          mount.run(daemon -> daemon.vfs().allocate(daemon.file(handle), 0, 0, size));
+          mount.flush(handle); // reports a reservation that has ended with its session
+        });
   }
 
   private void truncate(String file, int size) {
