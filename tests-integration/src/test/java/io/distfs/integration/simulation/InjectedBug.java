@@ -235,8 +235,8 @@ record InjectedBug(String name, List<SourceEdit> edits, Supplier<ServerParts> pa
                 new SourceEdit(
                     "client",
                     "client/vfs/ResumableClient",
-                    "files.inherit(left);",
-                    "metadata.transfer().resume(); Waiting.pause(Duration.ofSeconds(2)); files.inherit(left);"))),
+                    "Reopener reopener =",
+                    "metadata.transfer().resume(); Waiting.pause(Duration.ofSeconds(2)); Reopener reopener ="))),
         inSource(
             "A_DELEGATED_LOCK_IS_NOT_RECORDED",
             List.of(

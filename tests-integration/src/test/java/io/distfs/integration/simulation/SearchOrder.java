@@ -11,15 +11,18 @@ import static io.distfs.integration.simulation.Action.CONTEST_TREE;
 import static io.distfs.integration.simulation.Action.CREATE_FILE;
 import static io.distfs.integration.simulation.Action.DELIVER;
 import static io.distfs.integration.simulation.Action.ISOLATE_MOUNT;
+import static io.distfs.integration.simulation.Action.KILL_DAEMON;
 import static io.distfs.integration.simulation.Action.LATE_MESSAGES;
 import static io.distfs.integration.simulation.Action.LEAVE_TREE;
 import static io.distfs.integration.simulation.Action.LIST_LARGE;
+import static io.distfs.integration.simulation.Action.LOCK_HELD;
 import static io.distfs.integration.simulation.Action.LOOKUP;
 import static io.distfs.integration.simulation.Action.READ;
 import static io.distfs.integration.simulation.Action.REMOVE_FILE;
 import static io.distfs.integration.simulation.Action.ROLL_BACK_DAEMON;
 import static io.distfs.integration.simulation.Action.STAT;
 import static io.distfs.integration.simulation.Action.STAT_IN_LARGE;
+import static io.distfs.integration.simulation.Action.SYNC_HELD;
 import static io.distfs.integration.simulation.Action.UNLINK;
 import static io.distfs.integration.simulation.Action.UNLINK_IN_LARGE;
 import static io.distfs.integration.simulation.Action.WRITE;
@@ -39,6 +42,7 @@ final class SearchOrder {
   /** By the bug's name. */
   static final Map<String, Set<Action>> NEEDED_ACTIONS =
       Map.ofEntries(
+          Map.entry("A_DELEGATED_LOCK_IS_NOT_RECORDED", Set.of(LOCK_HELD, SYNC_HELD, KILL_DAEMON)),
           Map.entry("REVIVE", Set.of(READ, WRITE, ISOLATE_MOUNT)),
           Map.entry("MARK", Set.of(STAT, CHMOD, CHANGE_LEADER, LATE_MESSAGES)),
           Map.entry("HASTY", Set.of(LOOKUP, UNLINK, CHANGE_LEADER)),
