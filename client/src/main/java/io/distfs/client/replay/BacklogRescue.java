@@ -38,7 +38,12 @@ record BacklogRescue(FileServices files, DirtyOutcomes outcomes) {
         case Step.Queued(Change change) ->
             changes.add(new Foreseen(retain(change, backlog, contents), change.after(), 0));
         case Step.Buffered buffered -> contents.add(unsent(buffered, backlog));
-        case Step.Reserved reserved -> failed.add(reserved.reservation().allocate().inode());
+        case Step.Reserved reserved -> {
+          InodeId file = reserved.reservation().allocate().inode();
+          failed.add(file);
+          // It has no data, so the rescue does not list it.
+          files.ledger().addUnsaved(file, 0, "an fallocate did not reach the servers");
+        }
       }
     }
     contents.forEach(content -> failed.add(content.inode()));

@@ -393,6 +393,15 @@ final class ReplayTest {
   }
 
   @Test
+  void aReservationThatIsNotRedoneIsListedForTheUnmount() {
+    Vfs.OpenFile file = client.create("reserved");
+    client.vfs.allocate(file, 0, 0, 1 << 20);
+    survive(End.BOTH, _ -> {});
+    assertThat(client.vfs.unsavedFiles())
+        .anyMatch(line -> line.startsWith("inode " + file.inode()));
+  }
+
+  @Test
   void callsTimeOutWhileTheReplayCannotReachTheServers() {
     save("new", SMALL);
     lose(Command.class::isInstance, FakeCluster.Fault.LOSE_REQUEST);
