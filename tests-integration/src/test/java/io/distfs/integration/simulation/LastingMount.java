@@ -168,12 +168,14 @@ final class LastingMount {
     return kernel;
   }
 
-  /**
-   * Whether a successor has had no journal to replay or may have given a record up, or a session
-   * has ended before an fallocate, which cannot be redone.
-   */
+  /** Whether a successor has had no journal to replay, or may have given a record up. */
   boolean mayLackRecords() {
-    return wasRolledBack || killsInAttempts > 1 || hasLostReservation;
+    return wasRolledBack || killsInAttempts > 1;
+  }
+
+  /** Whether a session has ended before an fallocate was sent. A redo skips that, and goes on. */
+  boolean hasLostReservation() {
+    return hasLostReservation;
   }
 
   /** Grows with each loss that the mount records. */
@@ -300,13 +302,19 @@ final class LastingMount {
   /** Returns the handle of a new file. */
   long create(InodeId directory, FileName name) {
     long handle = ++lastHandle;
-    return once(
-        daemon -> keep(daemon, handle, vfs -> vfs.create(directory, name, FILE, READ_WRITE, ROOT)),
-        (daemon, applied) ->
-            keep(
-                daemon,
-                handle,
-                vfs -> vfs.open(Objects.requireNonNull(applied.inode()), READ_WRITE, ROOT)));
+    try {
+      return once(
+          daemon ->
+              keep(daemon, handle, vfs -> vfs.create(directory, name, FILE, READ_WRITE, ROOT)),
+          (daemon, applied) ->
+              keep(
+                  daemon,
+                  handle,
+                  vfs -> vfs.open(Objects.requireNonNull(applied.inode()), READ_WRITE, ROOT)));
+    } catch (FsException e) {
+      release(handle); // a dead daemon may have recorded it
+      throw e;
+    }
   }
 
   /** Returns the handle. */

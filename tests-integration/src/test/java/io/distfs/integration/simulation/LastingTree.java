@@ -275,10 +275,10 @@ final class LastingTree {
     }
   }
 
-  /** After the unmount. Lack of space loses the data of single files, and so leaves no prefix. */
-  void check(OtherMount other, boolean hasReportedLoss, boolean mayLackSpace) {
+  /** After the unmount. The loss of single files, as for lack of space, leaves no prefix. */
+  void check(OtherMount other, boolean hasReportedLoss, boolean mayLoseSingleFiles) {
     Map<String, Node> found = Cluster.await(() -> other.read(name), "a look at " + name);
-    if (!mayLackSpace || mount.reports() == 0) {
+    if (!mayLoseSingleFiles || mount.reports() == 0) {
       require(found, hasReportedLoss ? durable : acknowledged, Invariant.DURABILITY);
     }
     other.requireOwnChange(name, found);

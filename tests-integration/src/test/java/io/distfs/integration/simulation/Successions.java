@@ -119,7 +119,7 @@ final class Successions {
       throw new Violation(Invariant.DURABILITY, "the lasting mount has lost " + unsaved);
     }
     files.forEach(file -> file.check(unsaved, mayLose));
-    trees.forEach(tree -> tree.check(other, !unsaved.isEmpty(), cluster.troubles.mayLackSpace()));
+    trees.forEach(tree -> tree.check(other, !unsaved.isEmpty(), mayLoseSingleFiles()));
     other.unmount();
   }
 
@@ -148,6 +148,10 @@ final class Successions {
         .toList();
   }
 
+  private boolean mayLoseSingleFiles() {
+    return cluster.troubles.mayLackSpace() || mount.hasLostReservation();
+  }
+
   /** Whether anything so far allows the mount to give up an acknowledged change. */
   private boolean mayLose() {
     boolean mayNotRedo =
@@ -155,7 +159,7 @@ final class Successions {
             || cluster.scenario.steps().stream()
                 .anyMatch(step -> OBSTACLES_TO_REDO.contains(step.action()));
     return mount.mayLackRecords()
-        || cluster.troubles.mayLackSpace()
+        || mayLoseSingleFiles()
         || (mayNotRedo && mount.hasSessionEnded());
   }
 
