@@ -23,9 +23,9 @@ import org.slf4j.LoggerFactory;
  * Runs reads on snapshots of the store, with equal shares for all connections. Thread-safe; never
  * blocks.
  *
- * <p>A read that takes many rows is <i>slow</i>. At most half of the threads run slow reads, so
- * that the others stay responsive. A read that becomes slow beyond that limit is stopped, and
- * starts again in its turn. Any read is stopped once its client has given up.
+ * <p>A read that takes many rows or a second is <i>slow</i>. At most half of the threads run slow
+ * reads, so that the others stay responsive. A read that becomes slow beyond that limit is stopped,
+ * and starts again in its turn. Any read is stopped once its client has given up.
  */
 final class ReadPool {
   /** Most reads waiting for a thread, and most slow ones besides. */
@@ -39,6 +39,9 @@ final class ReadPool {
 
   /** The default deadline of an operation. A client of 0.4.0 does not say when it gives up. */
   private static final long SLOW_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
+
+  /** Leaves time for a progress notice before the client repeats its query. */
+  private static final long FAST_RUN_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
   /** After so many reads a thread lets the executor's other tasks run. */
   private static final int READS_PER_TURN = 16;
@@ -80,7 +83,9 @@ final class ReadPool {
     final Responder responder;
     private final Read read;
     private final long enteredNanos;
+    private long startedNanos;
     private int pages;
+    private boolean isSlow;
     private boolean hasSlowThread;
 
     Job(Read read, Responder responder, long enteredNanos) {
@@ -195,7 +200,8 @@ final class ReadPool {
     queueMetrics.started(job.enteredNanos);
     boolean isPreempted = false;
     try (MetaStore.Snapshot snapshot = new PacedReader(store.get(), () -> afterPage(job))) {
-      requireAwaited(job);
+      requireAwaited(job, job.enteredNanos);
+      job.startedNanos = nanoClock.getAsLong();
       job.read.run(snapshot, job.responder);
     } catch (Preempted e) {
       isPreempted = true;
@@ -214,18 +220,21 @@ final class ReadPool {
 
   private void afterPage(Job job) {
     pagesRead.advance();
-    if (++job.pages == FAST_PAGES_MAX) {
+    boolean isLong = nanoClock.getAsLong() - job.startedNanos > FAST_RUN_NANOS_MAX;
+    if (!job.isSlow && (++job.pages == FAST_PAGES_MAX || isLong)) {
+      job.isSlow = true;
       reportProgress(job.responder);
       if (!claimSlowThread(job)) {
         throw new Preempted();
       }
     }
-    requireAwaited(job);
+    // Not since its arrival: in a long queue each read would be stopped just before its end.
+    requireAwaited(job, job.startedNanos);
   }
 
-  private void requireAwaited(Job job) {
-    long nanosMax = job.pages < FAST_PAGES_MAX ? FAST_NANOS_MAX : SLOW_NANOS_MAX;
-    if (job.responder.isAbandoned() || nanoClock.getAsLong() - job.enteredNanos > nanosMax) {
+  private void requireAwaited(Job job, long sinceNanos) {
+    long nanosMax = job.isSlow ? SLOW_NANOS_MAX : FAST_NANOS_MAX;
+    if (job.responder.isAbandoned() || nanoClock.getAsLong() - sinceNanos > nanosMax) {
       throw new FsException(Errno.EAGAIN, "the server is busy; try again");
     }
   }

@@ -3,6 +3,7 @@ package io.distfs.server.metadata;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.rules.query.StateFacts;
 import io.distfs.rules.row.MetaStore;
+import io.distfs.shared.error.FsException;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.runtime.Scheduler;
@@ -88,12 +89,20 @@ public final class RunningQueries {
 
     private Answer readForAll(MetaStore.Snapshot snapshot, long index) {
       Answer answer = null;
+      FsException overdue = null;
       try {
         answer = reader.apply(snapshot);
         return answer;
+      } catch (FsException e) {
+        overdue = responder.isAbandoned() ? null : e; // each repetition would take as long again
+        throw e;
       } finally {
         for (Attempt joined : end(key)) {
-          joined.resume(answer, index);
+          if (overdue == null) {
+            joined.resume(answer, index);
+          } else {
+            joined.responder.fail(overdue.errno(), overdue.detail());
+          }
         }
       }
     }

@@ -123,6 +123,36 @@ class ReadPoolTest {
   }
 
   @Test
+  void aQueryOnASlowDiskIsNotStoppedForItsAge() {
+    new Client("cold")
+        .ask(
+            snapshot -> {
+              for (int page = 0; page < 4; page++) {
+                nanos += Duration.ofSeconds(3).toNanos();
+                readPages(snapshot, 1);
+              }
+            });
+    nanos += Duration.ofSeconds(4).toNanos();
+    runPool();
+    assertThat(heard).containsExactly("cold at 0");
+  }
+
+  @Test
+  void repetitionsEndWithTheQueryThatHasTakenTooLong() {
+    Client old = new Client("old");
+    old.ask(
+        snapshot -> {
+          old.ask(_ -> {});
+          runPool();
+          nanos += Duration.ofMinutes(1).toNanos();
+          readPages(snapshot, 1);
+        });
+    runPool();
+    assertThat(heard).containsExactly("old EAGAIN", "old EAGAIN");
+    assertThat(reads).isOne();
+  }
+
+  @Test
   void lightClientWaitsForOneRound() {
     for (int i = 0; i < 100; i++) {
       new Client("busy").ask(_ -> {});
