@@ -64,7 +64,7 @@ public final class AppliedRequests {
     unanswered.putIfAbsent(request, Optional.empty());
   }
 
-  /** That command has succeeded. Its request may have timed out before. */
+  /** Records what became of that command, unless its request has timed out before. */
   void confirm(Applied applied) {
     var _ =
         unanswered.computeIfPresent(

@@ -165,6 +165,14 @@ public final class Backlog {
     return torn.build();
   }
 
+  /** The requests that have made its entries and commands. */
+  Stream<Applied> requests() {
+    return Stream.concat(
+            all(Entry.class).stream().map(Backlog::appliedBy),
+            all(Sent.class).stream().map(Sent::applied))
+        .filter(Objects::nonNull);
+  }
+
   /** The request of the entry that was written last: the daemon may have died right after that. */
   @Nullable Applied lastApplied() {
     return all(Entry.class).stream()

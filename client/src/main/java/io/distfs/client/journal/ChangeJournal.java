@@ -403,6 +403,7 @@ public final class ChangeJournal {
 
   /** All that was left of a backlog is rescued, or needs no delivery. */
   public void endReplay(Backlog rest) {
+    rest.requests().forEach(one -> requests.confirm(new Applied(one.request(), one.inode(), true)));
     update(() -> rest.inRemovalOrder().forEach(record -> records.remove(record.key())));
   }
 

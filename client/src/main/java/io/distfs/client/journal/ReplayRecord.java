@@ -188,8 +188,14 @@ public sealed interface ReplayRecord extends StateRecord {
    * A request without a response that has made a change which must not be made twice.
    *
    * @param inode what it has created or appended to
+   * @param isInDoubt whether a replay has ended without committing the change, or without learning
+   *     what became of it
    */
-  record Applied(long request, @Nullable InodeId inode) implements ReplayRecord {
+  record Applied(long request, @Nullable InodeId inode, boolean isInDoubt) implements ReplayRecord {
+    public Applied(long request, @Nullable InodeId inode) {
+      this(request, inode, false);
+    }
+
     /** The key of such a record. */
     public static Key key(long request) {
       return new Key(Applied.class, request, 0);

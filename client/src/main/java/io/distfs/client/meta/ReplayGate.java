@@ -2,6 +2,7 @@ package io.distfs.client.meta;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.call.Cancellation;
+import io.distfs.client.call.HeldSync;
 import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.clock.Deadline;
@@ -76,7 +77,7 @@ public final class ReplayGate {
 
   /** Returns when no replay is due. ETIMEDOUT after an operation's deadline without progress. */
   public void await() {
-    if (!opensWithin(deadline)) {
+    if (!opensWithin(HeldSync.limited(deadline))) {
       throw new FsException(
           Errno.ETIMEDOUT, "earlier changes have yet to be sent, and the servers do not respond");
     }

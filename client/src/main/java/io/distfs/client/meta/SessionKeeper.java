@@ -1,6 +1,7 @@
 package io.distfs.client.meta;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.distfs.client.call.HeldSync;
 import io.distfs.client.call.ServerCalls;
 import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.ClientClock;
@@ -208,7 +209,11 @@ final class SessionKeeper {
   void awaitLossHandled() {
     MetaSession session = last;
     if (session != null && !session.alive()) {
-      Void _ = Waiting.on(session.lossHandled, parts.deadline(), "end of session " + session.id());
+      Void _ =
+          Waiting.on(
+              session.lossHandled,
+              HeldSync.limited(parts.deadline()),
+              "end of session " + session.id());
     }
   }
 

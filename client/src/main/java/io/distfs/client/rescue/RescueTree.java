@@ -96,7 +96,8 @@ final class RescueTree {
       Saved saved = null;
       try {
         saved = place(loss, inode);
-        try (FileChannel file = FileChannel.open(saved.file, StandardOpenOption.WRITE)) {
+        try (FileChannel file =
+            FileChannel.open(saved.file, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
           loss.content(inode).writeTo(file);
         }
         all.put(inode, saved);

@@ -273,11 +273,15 @@ public final class ResumableClient {
 
   /**
    * What a request that a dead daemon had read has changed; null if it can be executed again. Waits
-   * for the replay. ETIMEDOUT.
+   * for the replay. ETIMEDOUT; EIO if the replay has left the change in doubt.
    */
   public ReplayRecord.@Nullable Applied applied(long request) {
     metadata.replays().await();
-    return metadata.changes().requests().find(request);
+    ReplayRecord.Applied applied = metadata.changes().requests().find(request);
+    if (applied != null && applied.isInDoubt()) {
+      throw new FsException(Errno.EIO, "outcome unknown: the daemon died during this request");
+    }
+    return applied;
   }
 
   /** The kernel has the response to a request. Cheap. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.distfs.client.call.CompoundCall;
+import io.distfs.client.call.HeldSync;
 import io.distfs.client.fake.FakeCluster;
 import io.distfs.client.fake.HurriedClock;
 import io.distfs.client.journal.ChangeJournal;
@@ -38,6 +39,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -242,6 +244,25 @@ final class ReplayTest {
     assertThat(daemon.applied(2))
         .isEqualTo(new ReplayRecord.Applied(2, client.lookup("created").inode()));
     assertThat(daemon.applied(3)).isNull();
+  }
+
+  @Test
+  void aRequestWhoseChangeIsNotRedoneNeitherSucceedsNorRunsAgain() {
+    CompoundCall.run(1, () -> rename("old", "moved"));
+    isEvicted = true;
+    survive(End.BOTH, _ -> {});
+    assertErrno(Errno.EIO, () -> daemon.applied(1));
+  }
+
+  @Test
+  void aHeldSyncDoesNotWaitForAReplayBeyondItsLimit() {
+    save("new", SMALL);
+    var _ = succeed(journal.copy(), Command.class::isInstance);
+    var sync = new HeldSync(Duration.ofMillis(100), () -> true);
+    assertThat(CompletableFuture.runAsync(() -> sync.run(client.vfs::syncAll)))
+        .failsWithin(Duration.ofSeconds(20))
+        .withThrowableThat()
+        .withMessageContaining("ETIMEDOUT");
   }
 
   @ParameterizedTest

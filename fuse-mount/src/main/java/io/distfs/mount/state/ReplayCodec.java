@@ -222,6 +222,9 @@ final class ReplayCodec implements RecordSlots.Format {
   }
 
   private static Applied applied(FieldIo<Applied> io) {
-    return new Applied(io.i64(Applied::request), io.optional("inode", INODE, Applied::inode));
+    return new Applied(
+        io.i64(Applied::request),
+        io.optional("inode", INODE, Applied::inode),
+        io.flag("isInDoubt", Applied::isInDoubt));
   }
 }

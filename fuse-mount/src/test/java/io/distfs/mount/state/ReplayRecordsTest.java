@@ -62,8 +62,9 @@ class ReplayRecordsTest {
               "07 0500000000000000 0100000000000000 0200000000000000"),
           Map.entry(
               new ReplayRecord.Sent(1, true, List.of(2L), new ReplayRecord.Applied(3, null)),
-              "08 0100000000000000 01 0100 0200000000000000 01 0300000000000000 00"),
-          Map.entry(new ReplayRecord.Applied(1, INODE), "09 0100000000000000 01 0900000000000000"),
+              "08 0100000000000000 01 0100 0200000000000000 01 0300000000000000 00 00"),
+          Map.entry(
+              new ReplayRecord.Applied(1, INODE), "09 0100000000000000 01 0900000000000000 00"),
           Map.entry(new ReplayRecord.Locked(SESSION, 1), "0a 0500000000000000 0100000000000000"),
           Map.entry(new ReplayRecord.Attempt(1, 2, true), "0b 0100000000000000 02000000 01"),
           Map.entry(new Damaged(1, 2), "0c 0100000000000000 0200000000000000"));

@@ -39,7 +39,7 @@ final class ThrottledCrashIT {
       List<Recorder> records = new ArrayList<>();
       for (int round = 0; round < MEGABITS.size(); round++) {
         // A recovered mount would let the program go on past the moment of the crash.
-        Path mount = cluster.mount(server, 1, "-o", "keeper=off");
+        Path mount = cluster.mount(server, 1, "-o", "keeper=off,write-behind=true");
         try (Throttle _ = Throttle.of(hosts.host(1), MEGABITS.get(round))) {
           records.add(workAndCrash(mount, round));
         }
