@@ -22,9 +22,12 @@ import io.distfs.shared.key.KeyId;
 import io.distfs.shared.key.Scope;
 import io.distfs.shared.setting.Setting;
 import io.distfs.shared.setting.SettingsOwner;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -541,10 +544,16 @@ public sealed interface Mutation {
 
     /** The entries that are added to directories which exist already. */
     List<Footprint.Entry> entries() {
-      return nodes.stream()
-          .filter(node -> !SnapshotIds.isVirtual(node.directory))
-          .map(node -> new Footprint.Entry(node.directory, node.name))
-          .toList();
+      Set<InodeId> sources = new HashSet<>();
+      List<Footprint.Entry> entries = new ArrayList<>();
+      for (Node node : nodes) {
+        // Any other directory in a snapshot has to be checked, as a server of 0.4.0 does.
+        if (!SnapshotIds.isVirtual(node.directory) || !sources.contains(node.directory)) {
+          entries.add(new Footprint.Entry(node.directory, node.name));
+        }
+        sources.add(node.source);
+      }
+      return entries;
     }
 
     /**

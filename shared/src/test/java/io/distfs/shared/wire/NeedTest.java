@@ -3,13 +3,16 @@ package io.distfs.shared.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.shared.fs.FileLock;
+import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
+import io.distfs.shared.id.SnapshotIds;
 import io.distfs.shared.key.Right;
 import io.distfs.shared.key.Scope;
 import io.distfs.shared.key.UserMapping;
 import io.distfs.shared.message.DelegationChange;
+import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Need;
 import io.distfs.shared.message.Query;
@@ -66,6 +69,20 @@ class NeedTest {
             Stream.concat(need.inodes().stream().map(Need.Target::inode), need.created().stream()))
         .containsAll(Messages.find(request, InodeId.class));
     assertThat(need.blocks()).containsAll(Messages.find(request, BlockId.class));
+  }
+
+  @Test
+  void aCopyNeedsEveryDirectoryThatItDoesNotMake() {
+    InodeId source = SnapshotIds.of(1, new InodeId(5));
+    InodeId foreign = SnapshotIds.of(2, new InodeId(6));
+    var copy =
+        new Mutation.CopyNodes(
+            Stream.of(InodeId.ROOT, source, foreign)
+                .map(directory -> new Mutation.CopyNodes.Node(source, directory, FileName.of("a")))
+                .toList());
+    assertThat(Need.of(copy).entries())
+        .map(Footprint.Entry::directory)
+        .containsExactly(InodeId.ROOT, foreign);
   }
 
   @Test
