@@ -35,7 +35,7 @@ class Scene:
         self.path = here / name
         self.a, self.b, self.d, self.new = (self.path / entry for entry in ("a", "b", "d", "new"))
         self.d.mkdir(parents=True)
-        self.a.write_text("a")
+        self.a.touch()
         self.b.write_text("b")
         os.setxattr(self.a, "user.old", b"")
         self.plain, self.appending, self.synchronous = (
@@ -45,6 +45,7 @@ class Scene:
 
     def fill_caches(self) -> None:
         """So that the change is the first step that needs the server."""
+        os.write(self.synchronous, b"a")
         describe(self.path)
         assert not self.new.exists()
 

@@ -18,16 +18,22 @@ record KeptMount(TestCluster cluster, TestMount mount, Path folder) implements A
   static final String ANY_DEATHS = "-Ddistfs.deathWindowSeconds=0";
 
   static KeptMount of(TestCluster cluster, Path folder, String javaOptions) throws IOException {
-    return of(cluster, folder, javaOptions, "");
+    return of(cluster, folder, javaOptions, "write-behind=true");
   }
 
-  static KeptMount of(TestCluster cluster, Path folder, String javaOptions, String yaml)
+  static KeptMount of(TestCluster cluster, Path folder, String javaOptions, String options)
       throws IOException {
-    Path config = Files.writeString(folder.resolve("mount.yaml"), yaml);
+    Path config = Files.writeString(folder.resolve("mount.yaml"), "");
     return new KeptMount(
         cluster,
         TestMount.kept(
-            cluster, folder, javaOptions, "--config", config.toString(), "-o", "local-reads=false"),
+            cluster,
+            folder,
+            javaOptions,
+            "--config",
+            config.toString(),
+            "-o",
+            "local-reads=false," + options),
         folder);
   }
 

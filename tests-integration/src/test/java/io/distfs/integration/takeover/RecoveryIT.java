@@ -21,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 final class RecoveryIT {
   private static final String WITHOUT_RESEND =
       KeptMount.ANY_DEATHS + " -Ddistfs.withoutResend=true";
-  private static final String WRITES_BEHIND = "write-behind: true\n";
 
   @TempDir private static Path shared;
   private static TestCluster cluster;
@@ -60,7 +59,7 @@ final class RecoveryIT {
 
   @Test
   void writersNoticeNoKill() throws IOException {
-    try (KeptMount kept = KeptMount.of(cluster, folder, "", WRITES_BEHIND)) {
+    try (KeptMount kept = KeptMount.of(cluster, folder, "")) {
       killUnderWriters(kept, 3, "", "");
     }
   }
@@ -68,7 +67,7 @@ final class RecoveryIT {
   @Tag("full")
   @Test
   void writersNoticeNoneOfAHundredKills() throws IOException {
-    try (KeptMount kept = KeptMount.of(cluster, folder, KeptMount.ANY_DEATHS, WRITES_BEHIND)) {
+    try (KeptMount kept = KeptMount.of(cluster, folder, KeptMount.ANY_DEATHS)) {
       killUnderWriters(kept, 100, "", "");
     }
   }
@@ -76,7 +75,7 @@ final class RecoveryIT {
   @Tag("full")
   @Test
   void writersNoticeNoKillWithoutWriteBehind() throws IOException {
-    try (KeptMount kept = KeptMount.of(cluster, folder, "", "write-behind: false")) {
+    try (KeptMount kept = KeptMount.of(cluster, folder, "", "write-behind=false")) {
       killUnderWriters(kept, 3, "", "");
     }
   }
@@ -84,7 +83,7 @@ final class RecoveryIT {
   @Tag("full")
   @Test
   void writersNoticeNoKillWithALargeBuffer() throws IOException {
-    try (KeptMount kept = KeptMount.of(cluster, folder, "", WRITES_BEHIND + "write-buffer: 5GiB")) {
+    try (KeptMount kept = KeptMount.of(cluster, folder, "", "write-buffer=5GiB")) {
       killUnderWriters(kept, 3, "", "");
     }
   }
@@ -92,7 +91,7 @@ final class RecoveryIT {
   @Tag("full")
   @Test
   void writersNoticeNoKillDuringAnOutage() throws IOException {
-    try (KeptMount kept = KeptMount.of(cluster, folder, "", WRITES_BEHIND)) {
+    try (KeptMount kept = KeptMount.of(cluster, folder, "")) {
       killUnderWriters(kept, 3, "", "$server_pids");
     }
   }
@@ -100,7 +99,7 @@ final class RecoveryIT {
   @Tag("full")
   @Test
   void anOrdinaryUserUnderAQuotaNoticesNoKill() throws IOException {
-    try (KeptMount kept = KeptMount.of(cluster, folder, "", WRITES_BEHIND)) {
+    try (KeptMount kept = KeptMount.of(cluster, folder, "")) {
       kept.run(
           """
           chmod 755 $D %s
@@ -125,7 +124,7 @@ final class RecoveryIT {
 
   @Test
   void callsInFlightTakeEffectOnce() throws IOException {
-    try (KeptMount kept = KeptMount.of(cluster, folder, "", "write-behind: false")) {
+    try (KeptMount kept = KeptMount.of(cluster, folder, "", "write-behind=false")) {
       kept.run(resentCalls());
     }
   }
@@ -165,8 +164,7 @@ final class RecoveryIT {
   private void loseWrites(String preparation, String successors) throws IOException {
     Path link =
         Files.createSymbolicLink(folder.resolve("launcher"), Path.of(Checkout.bin("distfs-mount")));
-    try (KeptMount kept =
-        KeptMount.of(cluster, folder, "-Ddistfs.launcher=" + link, WRITES_BEHIND)) {
+    try (KeptMount kept = KeptMount.of(cluster, folder, "-Ddistfs.launcher=" + link)) {
       kept.run(
           """
           old=%s new=$(type -p distfs-mount)
@@ -253,7 +251,7 @@ final class RecoveryIT {
   void aResentAppendThatIsExecutedIsNoticed() throws IOException {
     Path classes = Files.createDirectory(folder.resolve("classes"));
     SourceEdit.compile(RecoveryBug.A_RESENT_APPEND_IS_EXECUTED.edits(), classes);
-    try (KeptMount kept = KeptMount.of(cluster, folder, "", "write-behind: false")) {
+    try (KeptMount kept = KeptMount.of(cluster, folder, "", "write-behind=false")) {
       kept.run(
           """
           mkdir -p $D/bug/target
@@ -261,7 +259,7 @@ final class RecoveryIT {
           cp -rL %s $D/bug/target
           %s/bin/jar uf $D/bug/target/distfs/lib/distfs-fuse-mount-*.jar -C $D/classes io
           $D/bug/bin/distfs-mount --upgrade $M
-          fails 'append has left' %s
+          fails 'a++' %s
           """
               .formatted(
                   Checkout.file("bin"),
