@@ -471,8 +471,7 @@ final class SessionKeeper {
   private Runnable resume(MetaSession session, StateRecord.Session left, Backlog backlog) {
     ReplayRecord.Numbers open = inheritedNumbers;
     if (open == null) {
-      session.resume(left.nonce(), left.nextSequence() != 0);
-      session.prefetchIds();
+      fencePredecessor(session, left);
       return () -> {};
     }
     session.resend(
@@ -483,15 +482,18 @@ final class SessionKeeper {
                         ? new Mutation.ResumeSession(left.nonce())
                         : backlog.commandFor(left.id(), sequence))
             .toList());
-    return () -> {
-      try {
-        session.resume(left.nonce(), false);
-        session.prefetchIds();
-      } catch (FsException e) {
-        LOG.debug("session {} is not resumed: {}", left.id(), e.getMessage());
-        session.abandon();
-      }
-    };
+    return () -> fencePredecessor(session, left);
+  }
+
+  /** The servers may have answered that the session has ended before the next command is added. */
+  private static void fencePredecessor(MetaSession session, StateRecord.Session left) {
+    try {
+      session.resume(left.nonce(), left.nextSequence() != 0);
+      session.prefetchIds();
+    } catch (FsException e) {
+      LOG.debug("session {} is not resumed: {}", left.id(), e.getMessage());
+      session.abandon();
+    }
   }
 
   /**
