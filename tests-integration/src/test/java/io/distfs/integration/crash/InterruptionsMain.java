@@ -14,13 +14,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.awaitility.Awaitility;
 
 /**
  * Pauses one working mount and partitions another beyond the session timeout: {@code
  * InterruptionsMain DIRECTORY ROUNDS}. Meanwhile a third mount copies the tree of one of them and
- * then makes a change, which is a conflict. It only copies the tree of the other. Needs root and a
- * private network.
+ * then makes a change, which ends that one's session. It only copies the tree of the other. Needs
+ * root and a private network.
  */
 final class InterruptionsMain {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -92,7 +91,8 @@ final class InterruptionsMain {
       over.set(true);
       System.out.printf("round %d, no conflict: %s%n", round, judgeAlone(alone));
       System.out.printf(
-          "round %d, conflict: %s%n", round, judgeContended(contended, began + LENGTH.toNanos()));
+          "round %d, session ended: %s%n",
+          round, judgeContended(contended, began + LENGTH.toNanos()));
     }
   }
 
@@ -104,27 +104,19 @@ final class InterruptionsMain {
     return job.recorder().judge(Tree.read(witness.path(job.directory())), false);
   }
 
-  /** The other mount has seen the tree of one moment, as after a crash. */
+  /**
+   * The other mount has seen the tree of one moment, as after a crash. The next session redoes the
+   * rest; only a call that was in flight may fail.
+   */
   private String judgeContended(Job job, long interruptedNanos) throws Exception {
     boolean hasFailed = job.work().handle((_, failure) -> failure != null).get(1, TimeUnit.MINUTES);
+    job.mount().unmount();
+    assertThat(job.mount().log()).noneMatch(line -> line.contains("rescued the unsent content"));
+    assertThat(job.recorder().hasLost(Tree.read(witness.path(job.directory()))))
+        .as("a call that has returned is missing")
+        .isFalse();
     Tree seen = Tree.read(folder.resolve("seen"));
     job.recorder().cutAt(interruptedNanos);
-    if (job.recorder().hasLost(seen)) {
-      Awaitility.await()
-          .atMost(Duration.ofMinutes(1))
-          .untilAsserted(
-              () ->
-                  assertThat(job.mount().log())
-                      .anyMatch(line -> line.contains("rescued the unsent content")));
-      assertThat(job.mount().point().resolveSibling("rescue"))
-          .isDirectoryRecursivelyContaining("glob:**/manifest.json");
-      if (!hasFailed) {
-        String touchAll =
-            "find '%s' -exec touch -h {} +".formatted(job.mount().path(job.directory()));
-        assertThat(Shell.run(Shell.LIMIT, List.of("env", "LC_ALL=C", "sh", "-c", touchAll)).text())
-            .contains("Input/output error");
-      }
-    }
     return job.recorder().judge(seen, true) + (hasFailed ? "; a call failed" : "");
   }
 }
