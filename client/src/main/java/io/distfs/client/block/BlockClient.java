@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -33,8 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes and reads immutable blocks on the servers that hold them. Thread-safe; blocks its caller,
- * within the deadline for each block.
+ * Writes and reads immutable blocks on the servers that hold them. Thread-safe. A write blocks its
+ * caller, within the deadline for each block.
  */
 public final class BlockClient implements AutoCloseable {
   /** Greatest number of large blocks on their way at once; the others wait their turn. */
@@ -53,6 +54,7 @@ public final class BlockClient implements AutoCloseable {
   private final ServerCalls calls;
   private final ClusterMaps maps;
   private final ClientClock clock;
+  private final Executor background;
   private final Duration deadline;
   private final ServerHealth health;
   private final BlockWriter writer;
@@ -64,26 +66,30 @@ public final class BlockClient implements AutoCloseable {
   private final AtomicLong writesEnded = new AtomicLong();
 
   /**
-   * A client over these parts, which stay the caller's.
+   * How blocks are transferred.
    *
    * @param localReads whether the files of servers on this machine are read
+   * @param background for the parts of reads that block or compute much
    */
+  public record Settings(Duration deadline, boolean localReads, Executor background) {}
+
+  /** A client over these parts, which stay the caller's. */
   public BlockClient(
       ServerCalls calls,
       Placement placement,
       ClusterMaps maps,
       ClientClock clock,
-      Duration deadline,
-      boolean localReads) {
+      Settings settings) {
     this.calls = calls;
     this.uplink = calls.uplink();
     this.maps = maps;
     this.clock = clock;
-    this.deadline = deadline;
+    this.deadline = settings.deadline;
+    this.background = settings.background;
     this.health = new ServerHealth(clock);
     this.writer = new BlockWriter(calls, health, placement, maps);
-    this.local = localReads ? new LocalBlocks(calls, maps::get, clock, health) : null;
-    this.reader = new BlockReader(calls, health, maps, local);
+    this.local = settings.localReads ? new LocalBlocks(calls, maps::get, clock, health) : null;
+    this.reader = new BlockReader(calls, health, maps, local, background);
     this.vectors = new VectorReader(calls, health, maps, clock);
   }
 
@@ -149,28 +155,35 @@ public final class BlockClient implements AutoCloseable {
 
   /**
    * Reads a range of the logical bytes and verifies it; the range given is at least the one asked
-   * for.
+   * for. Does not block, and may complete on an event loop: with ENOENT if no server has the block
+   * any more, and with EIO if no good copy was found.
    *
    * @param limit how long to go on while its servers are away
-   * @throws FsException ENOENT if no server has the block any more; EIO if no good copy was found
    */
-  public BlockRange read(BlockInfo block, int offset, int length, Duration limit) {
-    BlockSlice logical = new BlockSlice(block, offset, length);
+  public CompletableFuture<BlockRange> read(BlockSlice logical, Duration limit) {
     BlockSlice stored = stored(logical);
     Deadline end = Deadline.in(clock, limit);
-    Stripe stripe = CodedReader.stripeOf(block);
-    return decode(
-        logical,
-        stripe != null
-            ? new CodedReader(reader).read(stored, stripe, end)
-            : reader.read(block, stored.offset(), stored.length(), end));
+    Stripe stripe = CodedReader.stripeOf(logical.block());
+    CompletableFuture<BlockRange> read =
+        stripe == null
+            ? reader.read(stored, end)
+            : CompletableFuture.supplyAsync(
+                () -> new CodedReader(reader).read(stored, stripe, end), background);
+    return logical.block().encoding().isCompressed()
+        ? read.thenApplyAsync(range -> decode(logical, range), background)
+        : read;
   }
 
   /**
    * Internal: reads as many slices as fit into a {@link VectorRead}, with few requests. The result
    * is null for a slice that failed; {@link #read} then retries it and reports the cause.
    */
-  public List<@Nullable BlockRange> tryRead(List<BlockSlice> slices, Duration limit) {
+  public CompletableFuture<List<@Nullable BlockRange>> tryRead(
+      List<BlockSlice> slices, Duration limit) {
+    return CompletableFuture.supplyAsync(() -> readVectors(slices, limit), background);
+  }
+
+  private List<@Nullable BlockRange> readVectors(List<BlockSlice> slices, Duration limit) {
     List<Integer> asked = new ArrayList<>();
     List<BlockSlice> requests = new ArrayList<>();
     List<@Nullable BlockRange> ranges = new ArrayList<>();

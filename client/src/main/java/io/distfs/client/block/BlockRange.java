@@ -2,6 +2,8 @@ package io.distfs.client.block;
 
 import io.distfs.shared.transport.Payload;
 import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Verified bytes of a block. The receiver closes it.
@@ -9,6 +11,16 @@ import java.nio.ByteBuffer;
  * @param offset of the first byte within the block, a multiple of 4096
  */
 public record BlockRange(int offset, Payload payload) implements AutoCloseable {
+  /** Takes over ranges that follow each other without a gap. */
+  static BlockRange join(List<BlockRange> ranges) {
+    ByteBuffer[] views =
+        ranges.stream()
+            .flatMap(range -> Stream.of(range.payload.views()))
+            .toArray(ByteBuffer[]::new);
+    return new BlockRange(
+        ranges.getFirst().offset, Payload.of(() -> ranges.forEach(BlockRange::close), views));
+  }
+
   /** Copies from a place in the block on what it has and the destination takes. */
   public int copy(int at, ByteBuffer destination) {
     int skip = at - offset;

@@ -16,17 +16,20 @@ import io.distfs.shared.id.ServerId;
 import io.distfs.shared.transport.Payload;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads ranges of blocks and verifies them against the checksums their writer made. Thread-safe;
- * blocks its caller. A replica that is away, damaged or slow is passed over for the next one.
+ * Reads ranges of blocks and verifies them against the checksums their writer made. Thread-safe. A
+ * replica that is away, damaged or slow is passed over for the next one. The first response is
+ * verified by the thread that receives it; local reads and retries run in the background.
  */
 final class BlockReader {
   private static final Logger LOG = LoggerFactory.getLogger(BlockReader.class);
@@ -39,19 +42,27 @@ final class BlockReader {
   private final ServerHealth health;
   private final ClusterMaps maps;
   private final @Nullable LocalBlocks local;
-  private final AtomicInteger turn = new AtomicInteger();
+  private final Executor background;
 
   /** Local: where to look first; null for the servers only. */
   BlockReader(
-      ServerCalls calls, ServerHealth health, ClusterMaps maps, @Nullable LocalBlocks local) {
+      ServerCalls calls,
+      ServerHealth health,
+      ClusterMaps maps,
+      @Nullable LocalBlocks local,
+      Executor background) {
     this.calls = calls;
     this.health = health;
     this.maps = maps;
     this.local = local;
+    this.background = background;
   }
 
-  /** Outcome of asking each replica once. */
-  private static final class Round {
+  /** Asks each replica once. One thread at a time uses it. */
+  private final class Round {
+    final BlockSlice wanted;
+    final Iterator<ServerId> untried;
+    Deadline end;
     int damaged;
     int away;
     int without;
@@ -61,6 +72,32 @@ final class BlockReader {
     int waiting;
 
     String last = "";
+
+    Round(BlockSlice wanted, Deadline end) {
+      this.wanted = wanted;
+      this.untried = replicas(wanted.block()).iterator();
+      this.end = end;
+    }
+
+    boolean hasNext() {
+      return untried.hasNext() && !(waiting > 0 && end.passed());
+    }
+
+    /** Empty if that replica fails. */
+    CompletableFuture<Optional<BlockRange>> askNext() {
+      long leftBefore = end.leftNanos();
+      return ask(untried.next(), this)
+          .thenApply(
+              range -> {
+                if (range.isEmpty() && waiting == 0) {
+                  // Time beyond the limit was progress on a slow link: the next replica must not
+                  // pay for it.
+                  long took = leftBefore - end.leftNanos();
+                  end = end.extendedBy(Math.max(0, took - ATTEMPT_LIMIT.toNanos()));
+                }
+                return range;
+              });
+    }
   }
 
   /**
@@ -68,32 +105,49 @@ final class BlockReader {
    * if some are away and the caller's list of them may be stale. An error that a retry can cure has
    * EHOSTDOWN as its cause.
    */
-  BlockRange read(BlockInfo block, int offset, int length, Deadline deadline) {
-    BlockRange found =
-        local == null || block.location().isMoved() || SliceBlocks.isSlice(block)
-            ? null
-            : local.read(block, offset, length, deadline);
-    if (found != null) {
-      return found;
+  CompletableFuture<BlockRange> read(BlockSlice wanted, Deadline deadline) {
+    Round round = new Round(wanted, deadline);
+    if (!round.hasNext() || isLocal(wanted)) {
+      return CompletableFuture.supplyAsync(() -> readAndWait(wanted, deadline), background);
     }
-    Deadline end = deadline;
+    return round
+        .askNext()
+        .thenCompose(
+            range ->
+                range.isPresent()
+                    ? CompletableFuture.completedFuture(range.get())
+                    : CompletableFuture.supplyAsync(() -> finish(round), background));
+  }
+
+  /** As {@link #read}, on the calling thread. */
+  BlockRange readAndWait(BlockSlice wanted, Deadline deadline) {
+    return readLocally(wanted, deadline).orElseGet(() -> finish(new Round(wanted, deadline)));
+  }
+
+  private boolean isLocal(BlockSlice wanted) {
+    return local != null && local.mayHave(wanted.block());
+  }
+
+  private Optional<BlockRange> readLocally(BlockSlice wanted, Deadline deadline) {
+    return local != null && isLocal(wanted)
+        ? Optional.ofNullable(
+            local.read(wanted.block(), wanted.offset(), wanted.length(), deadline))
+        : Optional.empty();
+  }
+
+  /** Continues a round, and begins others until the deadline. Blocks. */
+  private BlockRange finish(Round first) {
+    BlockInfo block = first.wanted.block();
     boolean mapIsFresh = false;
-    while (true) {
-      Round round = new Round();
-      for (ServerId server : replicas(block)) {
-        long leftBefore = end.leftNanos();
-        BlockRange range = ask(server, new BlockSlice(block, offset, length), end, round);
-        if (range != null) {
-          return range;
+    for (Round round = first; ; round = new Round(round.wanted, round.end)) {
+      while (round.hasNext()) {
+        Optional<BlockRange> range = Waiting.onTransfer(round.askNext());
+        if (range.isPresent()) {
+          return range.get();
         }
-        if (round.waiting > 0) {
-          if (end.passed()) {
-            break;
-          }
-          continue;
-        }
-        // Time beyond the limit was progress on a slow link: the next replica must not pay for it.
-        end = end.extendedBy(Math.max(0, leftBefore - end.leftNanos() - ATTEMPT_LIMIT.toNanos()));
+      }
+      if (round.damaged > 1 && !block.location().isMoved() && unitsOf(round.wanted) > 1) {
+        return readHalves(round.wanted, round.end);
       }
       if (round.unknown > 0 && !mapIsFresh) {
         ClusterMap _ = maps.asked(); // such a server has either just joined or been replaced
@@ -113,7 +167,7 @@ final class BlockReader {
             "block " + block.block() + " on servers " + block.servers() + ": " + round.last,
             outage);
       }
-      if (end.passed()) {
+      if (round.end.passed()) {
         throw new FsException(
             Errno.EIO,
             "none of servers "
@@ -124,7 +178,35 @@ final class BlockReader {
                 + round.last,
             outage);
       }
-      Waiting.pause(end.leftAtMost(ROUND_PAUSE));
+      Waiting.pause(round.end.leftAtMost(ROUND_PAUSE));
+    }
+  }
+
+  private static int unitsOf(BlockSlice slice) {
+    return Math.ceilDiv(slice.end(), UNIT) - slice.offset() / UNIT;
+  }
+
+  /** Replicas are rarely damaged in the same unit, so each half may be intact on one of them. */
+  private BlockRange readHalves(BlockSlice wanted, Deadline deadline) {
+    BlockInfo block = wanted.block();
+    int middle = (wanted.offset() / UNIT + unitsOf(wanted) / 2) * UNIT;
+    BlockSlice lower = new BlockSlice(block, wanted.offset(), middle - wanted.offset());
+    BlockSlice upper = new BlockSlice(block, middle, wanted.end() - middle);
+    List<BlockRange> halves = new ArrayList<>();
+    try {
+      halves.add(finish(new Round(lower, deadline)));
+      halves.add(finish(new Round(upper, deadline)));
+      BlockRange joined = BlockRange.join(halves);
+      Payload bytes = joined.payload();
+      if (!matchesCommit(
+          block, bytes.bytes(), BlockBuffers.checksums(bytes.views(), bytes.bytes()))) {
+        throw new FsException(
+            Errno.EIO, "no replica of block " + block.block() + " matches its committed checksum");
+      }
+      return joined;
+    } catch (RuntimeException e) {
+      halves.forEach(BlockRange::close);
+      throw e;
     }
   }
 
@@ -136,9 +218,9 @@ final class BlockReader {
     if (!health.live(server)) {
       return null;
     }
-    BlockRange found =
-        local == null ? null : local.read(shard.block(), shard.offset(), shard.length(), deadline);
-    return found != null ? found : ask(server, shard, deadline, new Round());
+    return readLocally(shard, deadline)
+        .or(() -> Waiting.onTransfer(ask(server, new Round(shard, deadline))))
+        .orElse(null);
   }
 
   /** Whether repair has had a server to restore the block on. */
@@ -148,75 +230,83 @@ final class BlockReader {
         .anyMatch(server -> !block.servers().contains(server) && health.live(server));
   }
 
-  /**
-   * Live ones first and slow ones last of those, the least asked first among them, taking turns.
-   */
   private List<ServerId> replicas(BlockInfo block) {
-    List<ServerId> servers = new ArrayList<>(block.servers());
-    if (block.location() instanceof Location.Stored) { // the first gateway has its frames cached
-      List<ServerId> live = servers.stream().filter(health::live).toList();
-      servers.sort(Comparator.comparing(server -> !live.contains(server)));
-      return servers;
+    if (!(block.location() instanceof Location.Stored)) {
+      return health.inReadOrder(block.servers());
     }
-    Collections.rotate(servers, turn.getAndIncrement() & 0xFF);
-    // Fixed before the sort, which other threads' reads must not disturb.
-    List<ServerId> slow =
-        servers.stream().filter(server -> health.isSlow(server, block.servers())).toList();
-    servers.sort(
-        Comparator.comparingInt((ServerId server) -> health.live(server) ? 0 : 1)
-            .thenComparing(slow::contains)
-            .thenComparingInt(health::load));
-    return servers;
+    // The first gateway has its frames cached.
+    List<ServerId> live = block.servers().stream().filter(health::live).toList();
+    return block.servers().stream()
+        .sorted(Comparator.comparing(server -> !live.contains(server)))
+        .toList();
   }
 
-  private @Nullable BlockRange ask(
-      ServerId server, BlockSlice wanted, Deadline deadline, Round round) {
-    BlockInfo block = wanted.block();
+  /** Empty if the server fails, which the round then counts. */
+  private CompletableFuture<Optional<BlockRange>> ask(ServerId server, Round round) {
     ServerInfo info = maps.get().server(server);
     if (info == null) {
       round.unknown++;
       round.last = "server " + server + " is not in the cluster map";
-      return null;
+      return CompletableFuture.completedFuture(Optional.empty());
     }
     // A gateway waits for others, so its times say little of it.
-    boolean isGateway = block.location().isMoved();
-    boolean isCutShort = isGateway && deadline.leftNanos() < ATTEMPT_LIMIT.toNanos();
-    health.begin(server);
+    boolean isGateway = round.wanted.block().location().isMoved();
+    boolean isCutShort = isGateway && round.end.leftNanos() < ATTEMPT_LIMIT.toNanos();
     long began = health.readTimes().begin();
-    try {
-      var reply =
-          calls.readBlock(info.address(), wanted.request(), deadline.leftAtMost(ATTEMPT_LIMIT));
-      BlockRange range = verified(server, wanted, Waiting.onTransfer(reply));
-      if (!isGateway) {
-        health.readTimes().record(server, began);
-      }
-      return range;
-    } catch (FsException e) {
-      if (e.errno() == Errno.ETIMEDOUT && !isGateway) {
-        health.readTimes().record(server, began);
-      }
-      round.last = String.valueOf(e.getMessage());
-      switch (e.errno()) {
-        case ENOENT -> round.without++;
-        case EBUSY -> {
-          round.away++;
-          round.waiting++;
-        }
-        case EHOSTDOWN, ETIMEDOUT, EAGAIN -> {
-          round.away++;
-          if (!isCutShort) {
-            health.suspect(server, SUSPECT_TIME);
-          }
-        }
-        default -> {
-          round.damaged++;
-          LOG.warn("block {} on server {}: {}", block.block(), server, e.getMessage());
-        }
-      }
-      return null;
-    } finally {
-      health.end(server);
+    var response =
+        calls.readBlock(
+            info.address(), round.wanted.request(), round.end.leftAtMost(ATTEMPT_LIMIT));
+    health.begin(server);
+    return response
+        .thenApply(bytes -> verified(server, round.wanted, bytes))
+        .handle(
+            (range, thrown) -> {
+              health.end(server);
+              FsException failure = thrown == null ? null : operatingError(thrown);
+              if (!isGateway && (failure == null || failure.errno() == Errno.ETIMEDOUT)) {
+                health.readTimes().record(server, began);
+              }
+              if (failure != null) {
+                count(failure, server, round, isCutShort);
+              }
+              return Optional.ofNullable(range);
+            });
+  }
+
+  private static FsException operatingError(Throwable thrown) {
+    RuntimeException failure = Waiting.failure(thrown);
+    if (failure instanceof FsException known) {
+      return known;
     }
+    throw failure;
+  }
+
+  private void count(FsException failure, ServerId server, Round round, boolean isCutShort) {
+    round.last = String.valueOf(failure.getMessage());
+    switch (failure.errno()) {
+      case ENOENT -> round.without++;
+      case EBUSY -> {
+        round.away++;
+        round.waiting++;
+      }
+      case EHOSTDOWN, ETIMEDOUT, EAGAIN -> {
+        round.away++;
+        if (!isCutShort) {
+          health.suspect(server, SUSPECT_TIME);
+        }
+      }
+      default -> {
+        round.damaged++;
+        LOG.warn("block {} on server {}: {}", round.wanted.block().block(), server, round.last);
+      }
+    }
+  }
+
+  /** Only a whole block can be compared with the checksum in the metadata. */
+  private static boolean matchesCommit(BlockInfo block, int bytes, int[] checksums) {
+    return bytes != block.length()
+        || SliceBlocks.isSlice(block)
+        || new Crc32c().ofChecksums(Checksums.wrap(checksums)) == block.checksum();
   }
 
   /** Takes over the payload. EIO unless it holds the wanted bytes, intact. */
@@ -244,9 +334,7 @@ final class BlockReader {
               "checksum mismatch from server " + server + " at byte " + (begin + i * UNIT));
         }
       }
-      if (got == block.length()
-          && !SliceBlocks.isSlice(block)
-          && new Crc32c().ofChecksums(Checksums.wrap(have)) != block.checksum()) {
+      if (!matchesCommit(block, got, have)) {
         throw new FsException(
             Errno.EIO, "server " + server + " does not match its committed checksum");
       }

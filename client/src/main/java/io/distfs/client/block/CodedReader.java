@@ -6,10 +6,8 @@ import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.Location;
 import io.distfs.shared.fs.Stripe;
 import io.distfs.shared.transport.Payload;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 record CodedReader(BlockReader reader) {
-  /** As {@link BlockReader#read}. */
+  /** As {@link BlockReader#readAndWait}. */
   BlockRange read(BlockSlice slice, Stripe stripe, Deadline deadline) {
     List<BlockRange> ranges = new ArrayList<>();
     try {
@@ -30,18 +28,14 @@ record CodedReader(BlockReader reader) {
         ranges.add(
             direct != null
                 ? inParent(slice.block(), start, direct)
-                : reader.read(slice.block(), start + part.offset(), part.length(), deadline));
+                : reader.readAndWait(
+                    new BlockSlice(slice.block(), start + part.offset(), part.length()), deadline));
       }
     } catch (RuntimeException e) {
       ranges.forEach(BlockRange::close);
       throw e;
     }
-    ByteBuffer[] views =
-        ranges.stream()
-            .flatMap(range -> Stream.of(range.payload().views()))
-            .toArray(ByteBuffer[]::new);
-    return new BlockRange(
-        ranges.getFirst().offset(), Payload.of(() -> ranges.forEach(BlockRange::close), views));
+    return BlockRange.join(ranges);
   }
 
   /** The slice as a server stores it; null if no single one does. */

@@ -4,6 +4,7 @@ import io.distfs.client.call.ServerCalls;
 import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.clock.Deadline;
+import io.distfs.client.meta.SliceBlocks;
 import io.distfs.shared.cluster.ClusterMap;
 import io.distfs.shared.cluster.ServerInfo;
 import io.distfs.shared.error.Errno;
@@ -97,6 +98,11 @@ final class LocalBlocks implements AutoCloseable {
     this.hosts = new LocalHosts(clock);
     this.files = new LocalFiles(clock);
     this.buffers = new ReadBuffers(clock);
+  }
+
+  /** Whether {@link #read} would try the files. */
+  boolean mayHave(BlockInfo block) {
+    return !block.location().isMoved() && !SliceBlocks.isSlice(block) && serverHere(block) != null;
   }
 
   /** A verified range, widened to whole units; null to ask the servers. */

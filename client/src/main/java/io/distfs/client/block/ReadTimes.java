@@ -18,6 +18,10 @@ import java.util.function.Predicate;
 final class ReadTimes {
   private static final int FACTOR = 10;
   private static final long SLOW_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /** Reads that take longer queue for a disk or a link, so a second replica adds throughput. */
+  private static final long CONGESTED_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(10);
+
   private static final int READS_KEPT = 4;
 
   /** A time is trusted for so many times its length, so probes cost a reader about 5 %. */
@@ -87,6 +91,10 @@ final class ReadTimes {
     return own >= SLOW_NANOS_MIN
         && replicas.stream()
             .anyMatch(other -> typicalNanos(other) <= own / FACTOR && isUsable.test(other));
+  }
+
+  boolean isCongested(ServerId server) {
+    return typicalNanos(server) >= CONGESTED_NANOS_MIN;
   }
 
   private long typicalNanos(ServerId server) {

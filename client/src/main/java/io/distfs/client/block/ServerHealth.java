@@ -22,6 +22,7 @@ final class ServerHealth {
   private final ReentrantLock lock = Scheduler.current().newLock();
   private final ClientClock clock;
   private final ReadTimes readTimes;
+  private final ReplicaOrder order = new ReplicaOrder(this);
 
   @GuardedBy("lock")
   private final Map<ServerId, Long> suspectUntil = new HashMap<>();
@@ -44,6 +45,11 @@ final class ServerHealth {
   /** Where readers record how long they waited. */
   ReadTimes readTimes() {
     return readTimes;
+  }
+
+  /** As {@link ReplicaOrder#of}. */
+  List<ServerId> inReadOrder(List<ServerId> replicas) {
+    return order.of(replicas);
   }
 
   /** Whether another of a block's replicas that is live should be read instead. */

@@ -86,7 +86,7 @@ final class VectorReader {
     List<Call> round = new ArrayList<>();
     while (!left.isEmpty()) {
       Item first = left.getFirst();
-      ServerInfo server = leastLoaded(first.replicas);
+      ServerInfo server = preferred(first.replicas);
       if (server == null) {
         left.removeFirst();
         continue;
@@ -103,18 +103,14 @@ final class VectorReader {
     return round;
   }
 
-  private @Nullable ServerInfo leastLoaded(List<ServerId> replicas) {
-    ServerInfo best = null;
-    for (ServerId id : replicas) {
+  private @Nullable ServerInfo preferred(List<ServerId> replicas) {
+    for (ServerId id : health.inReadOrder(replicas)) {
       ServerInfo server = maps.get().server(id);
-      if (server != null
-          && health.live(id)
-          && !health.isSlow(id, replicas)
-          && (best == null || health.load(id) < health.load(best.id()))) {
-        best = server;
+      if (server != null && health.live(id) && !health.isSlow(id, replicas)) {
+        return server;
       }
     }
-    return best;
+    return null;
   }
 
   private Call call(ServerInfo server, List<Item> items, Duration limit) {

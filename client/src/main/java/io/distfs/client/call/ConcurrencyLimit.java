@@ -1,5 +1,7 @@
 package io.distfs.client.call;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 
 /**
@@ -21,10 +23,21 @@ public final class ConcurrencyLimit {
 
   /** Waits for so many units, which must not exceed the limit. An interrupt is kept. */
   public Permit acquire(int count) {
-    if (units.hasQueuedThreads() || !units.tryAcquire(count)) {
+    if (!tryAcquire(count)) {
       BeforeWait.waiting();
       units.acquireUninterruptibly(count);
     }
     return () -> units.release(count);
+  }
+
+  /** As {@link #acquire} for a caller that must not block: a thread of the executor waits. */
+  public CompletableFuture<Permit> acquire(int count, Executor waiter) {
+    return tryAcquire(count)
+        ? CompletableFuture.completedFuture(() -> units.release(count))
+        : CompletableFuture.supplyAsync(() -> acquire(count), waiter);
+  }
+
+  private boolean tryAcquire(int count) {
+    return !units.hasQueuedThreads() && units.tryAcquire(count);
   }
 }

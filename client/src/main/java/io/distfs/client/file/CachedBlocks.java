@@ -4,25 +4,21 @@ import io.distfs.client.block.BlockClient;
 import io.distfs.client.block.BlockRange;
 import io.distfs.client.block.BlockSlice;
 import io.distfs.client.cache.BlockCache;
-import io.distfs.client.call.Waiting;
-import io.distfs.client.trace.CallTrace;
-import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.FileMap;
 import io.distfs.shared.fs.Location;
 import io.distfs.shared.id.BlockId;
-import io.distfs.shared.inspect.WaitReason;
 import io.distfs.shared.metrics.Metrics;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.sizing.Hardware;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,12 +47,12 @@ public final class CachedBlocks implements AutoCloseable {
 
   private final BlockClient client;
   private final BlockCache cache;
-  private final Executor background;
+
   private final Supplier<Duration> patience;
-  private final ReadBudget fromServers = new ReadBudget(() -> Scheduler.current().nanos());
+  private final ReadBudget fromServers;
 
   /** Apart, so that an unreachable object store holds up no other reads. */
-  private final ReadBudget fromStores = new ReadBudget(() -> Scheduler.current().nanos());
+  private final ReadBudget fromStores;
 
   private final SpansAhead ahead =
       new SpansAhead(
@@ -70,95 +66,62 @@ public final class CachedBlocks implements AutoCloseable {
       BlockClient client, BlockCache cache, Executor background, Supplier<Duration> patience) {
     this.client = client;
     this.cache = cache;
-    this.background = background;
+
     this.patience = patience;
+    this.fromServers = new ReadBudget(() -> Scheduler.current().nanos(), background);
+    this.fromStores = new ReadBudget(() -> Scheduler.current().nanos(), background);
   }
 
   /**
    * Bytes to copy out of a block.
    *
+   * @param destination its position counts the bytes that are copied
    * @param usefulEnd up to which offset of the block a sequential reader is expected to go on
    */
   record Target(BlockInfo block, int offset, ByteBuffer destination, int usefulEnd) {
+    /** What is still to be copied. */
     BlockSlice slice() {
-      return new BlockSlice(block, offset, destination.remaining());
+      return new BlockSlice(block, offset + destination.position(), destination.remaining());
     }
   }
 
+  /** Copies what is prefetched or cached at the target's position; false if there is nothing. */
+  boolean copyPresent(Target target) {
+    BlockId block = target.block.block();
+    int at = target.slice().offset();
+    return copyAhead(block, at, target.destination) > 0
+        || cache.copy(block, at, target.destination) > 0;
+  }
+
+  /** The end of the prefetch that has the first byte of a slice; null without one. */
+  @Nullable CompletableFuture<Void> prefetchOf(BlockSlice slice) {
+    SpanAhead.Part part = ahead.find(slice.block().block(), slice.offset());
+    return part == null ? null : part.span().settled();
+  }
+
   /**
-   * Fills all targets; the small ones that are missing are fetched together. Errors as {@link
-   * BlockClient#read}.
+   * Fetches a range that a reader waits for. Fails as {@link BlockClient#read}.
    *
-   * @param before how much of the deadline earlier attempts have used up
+   * @param spent how much of its deadline the reader has used up
    */
-  void read(List<Target> targets, boolean sequential, Duration before) {
-    Duration spent =
-        targets.size() > 1 ? before.plus(readTogether(targets, sequential, before)) : before;
-    for (Target target : targets) {
-      read(target, sequential, spent);
-    }
+  CompletableFuture<BlockRange> fetch(BlockSlice slice, Duration spent) {
+    return budget(slice.block())
+        .run(
+            slice.length(),
+            stalled -> client.read(slice, patienceAfter(spent.plus(stalled))),
+            _ -> true);
   }
 
-  private void read(Target target, boolean sequential, Duration spent) {
-    int at = target.offset;
-    while (target.destination.hasRemaining()) {
-      long began = Scheduler.current().nanos() - spent.toNanos();
-      int got = copyAhead(target.block, at, target.destination);
-      if (got == 0) {
-        got = cache.copy(target.block.block(), at, target.destination);
-      }
-      if (got == 0) {
-        CallTrace.expect(WaitReason.BLOCK_READ);
-        got =
-            readMissing(
-                target, at, sequential, Duration.ofNanos(Scheduler.current().nanos() - began));
-      }
-      at += got;
-    }
+  /** Likewise for a span; the result tells whether all its parts have arrived. */
+  CompletableFuture<Boolean> fetch(SpanAhead span, Duration spent) {
+    return budget(span.parts().getFirst().slice().block())
+        .run(
+            SPAN_BYTES,
+            stalled -> settle(span, patienceAfter(spent.plus(stalled))),
+            Boolean::booleanValue);
   }
 
-  /**
-   * Fills each target wholly or not at all. Stops at a failure, and returns the time lost on it.
-   */
-  private Duration readTogether(List<Target> targets, boolean sequential, Duration spent) {
-    List<Target> missing = targets.stream().filter(this::isSmallMiss).toList();
-    if (missing.size() < 2) {
-      return Duration.ZERO;
-    }
-    CallTrace.expect(WaitReason.BLOCK_READ);
-    Map<BlockId, List<Target>> byBlock =
-        missing.stream().collect(Collectors.groupingBy(target -> target.block.block()));
-    for (List<SpanPlanner.Range> ranges :
-        SpanPlanner.plan(missing.stream().map(Target::slice).toList())) {
-      long began = Scheduler.current().nanos();
-      SpanAhead span = new SpanAhead(ranges);
-      boolean isComplete =
-          budget(span.parts().getFirst().slice().block())
-              .run(
-                  SPAN_BYTES,
-                  stalled -> fetch(span, patienceAfter(spent.plus(stalled))),
-                  Boolean::booleanValue);
-      for (SpanAhead.Part part : span.parts()) {
-        for (Target target : byBlock.getOrDefault(part.slice().block().block(), List.of())) {
-          if (part.has(target.offset) && target.slice().end() <= part.slice().end()) {
-            int _ = part.copy(target.offset, target.destination);
-          }
-        }
-        release(part, !sequential && span.isCacheable());
-      }
-      if (!isComplete) {
-        return Duration.ofNanos(Scheduler.current().nanos() - began);
-      }
-    }
-    return Duration.ZERO;
-  }
-
-  private boolean isSmallMiss(Target target) {
-    return target.destination.remaining() < SpanPlanner.LARGE_BYTES
-        && isMissing(target.block.block(), target.offset);
-  }
-
-  private boolean isMissing(BlockId block, int offset) {
+  boolean isMissing(BlockId block, int offset) {
     return ahead.find(block, offset) == null && !cache.has(block, offset);
   }
 
@@ -203,7 +166,11 @@ public final class CachedBlocks implements AutoCloseable {
       if (begun == null) {
         return false;
       }
-      background.execute(() -> fetchAhead(begun.span(), begun.displaced()));
+      fetchAhead(begun.span());
+      SpanAhead displaced = begun.displaced();
+      if (displaced != null) {
+        displaced.parts().forEach(part -> release(part, displaced.isCacheable()));
+      }
     }
     return true;
   }
@@ -246,7 +213,7 @@ public final class CachedBlocks implements AutoCloseable {
     ahead.clear().forEach(span -> span.parts().forEach(part -> release(part, false)));
   }
 
-  private void release(SpanAhead.Part part, boolean toCache) {
+  void release(SpanAhead.Part part, boolean toCache) {
     try (BlockRange range = part.take()) {
       if (range != null && (toCache || part.hasSpareFrames())) {
         keep(part.slice().block(), range);
@@ -254,61 +221,59 @@ public final class CachedBlocks implements AutoCloseable {
     }
   }
 
-  private void keep(BlockInfo block, BlockRange range) {
+  void keep(BlockInfo block, BlockRange range) {
     cache.put(block.block(), block.logicalLength(), range.offset(), range.payload().views());
   }
 
-  private void fetchAhead(SpanAhead span, @Nullable SpanAhead displaced) {
-    try {
-      if (displaced != null) {
-        displaced.parts().forEach(part -> release(part, displaced.isCacheable()));
-      }
-    } finally { // readers wait for the span
-      long began = Scheduler.current().nanos();
-      if (fetch(span, patience.get())) {
-        long now = Scheduler.current().nanos();
-        long bytes = span.parts().stream().mapToLong(part -> part.slice().length()).sum();
-        ahead.fetched(bytes, Duration.ofNanos(now - began), now);
-      } else if (span.isEmpty()) {
-        ahead.remove(span);
-      }
-    }
+  private void fetchAhead(SpanAhead span) {
+    long began = Scheduler.current().nanos();
+    var _ =
+        settle(span, patience.get())
+            .thenAccept(
+                isComplete -> {
+                  if (isComplete) {
+                    long now = Scheduler.current().nanos();
+                    long bytes =
+                        span.parts().stream().mapToLong(part -> part.slice().length()).sum();
+                    ahead.fetched(bytes, Duration.ofNanos(now - began), now);
+                  } else if (span.isEmpty()) {
+                    ahead.remove(span);
+                  }
+                });
   }
 
   /**
-   * Returns whether all parts arrived. A reader that needs another one retries and gets the error.
+   * Fetches a span, and tells whether all parts arrived. A reader that needs another one retries
+   * and gets the error.
    */
-  private boolean fetch(SpanAhead span, Duration limit) {
-    List<@Nullable BlockRange> fetched = new ArrayList<>();
-    BlockSlice first = span.parts().getFirst().slice();
-    try {
-      if (span.parts().size() == 1) {
-        fetched.add(client.read(first.block(), first.offset(), first.length(), limit));
-      } else {
-        fetched = client.tryRead(span.parts().stream().map(SpanAhead.Part::slice).toList(), limit);
-      }
-      return !fetched.contains(null);
-    } catch (FsException e) {
-      LOG.debug("fetching block {} failed: {}", first.block().block(), e.getMessage());
-      return false;
-    } finally {
-      span.settle(fetched, Scheduler.current().nanos());
-    }
+  private CompletableFuture<Boolean> settle(SpanAhead span, Duration limit) {
+    // Composed, so that the span settles whatever is thrown: readers wait for it.
+    return CompletableFuture.completedFuture(
+            span.parts().stream().map(SpanAhead.Part::slice).toList())
+        .thenCompose(slices -> read(slices, limit))
+        .handle(
+            (fetched, failure) -> {
+              span.settle(failure == null ? fetched : List.of(), Scheduler.current().nanos());
+              if (failure != null) {
+                LOG.debug("fetching a span failed", failure);
+              }
+              return failure == null && !fetched.contains(null);
+            });
   }
 
-  private int copyAhead(BlockInfo block, int at, ByteBuffer destination) {
-    SpanAhead.Part part = ahead.find(block.block(), at);
-    if (part == null) {
+  private CompletableFuture<List<@Nullable BlockRange>> read(
+      List<BlockSlice> slices, Duration limit) {
+    return slices.size() == 1
+        ? client.read(slices.getFirst(), limit).thenApply(Collections::singletonList)
+        : client.tryRead(slices, limit);
+  }
+
+  private int copyAhead(BlockId block, int at, ByteBuffer destination) {
+    SpanAhead.Part part = ahead.find(block, at);
+    if (part == null || !part.span().settled().isDone()) {
       return 0;
     }
     SpanAhead span = part.span();
-    if (!span.settled().isDone()) {
-      if (cache.has(block.block(), at)) {
-        return 0;
-      }
-      CallTrace.expect(WaitReason.BLOCK_READ);
-      Waiting.until(span.settled());
-    }
     int copied = part.copy(at, destination);
     if (part.isConsumed()) {
       release(part, false);
@@ -327,25 +292,5 @@ public final class CachedBlocks implements AutoCloseable {
 
   private ReadBudget budget(BlockInfo block) {
     return block.location() instanceof Location.Stored ? fromStores : fromServers;
-  }
-
-  private int readMissing(Target target, int at, boolean sequential, Duration spent) {
-    BlockInfo block = target.block;
-    ByteBuffer destination = target.destination;
-    int spanEnd = Math.min(target.usefulEnd, (at / SPAN_BYTES + 1) * SPAN_BYTES);
-    int want = sequential ? spanEnd - at : Math.min(spanEnd - at, destination.remaining());
-    try (BlockRange range =
-        budget(block)
-            .run(
-                want,
-                stalled -> client.read(block, at, want, patienceAfter(spent.plus(stalled))),
-                _ -> true)) {
-      boolean more = range.payload().bytes() > destination.remaining();
-      int copied = range.copy(at, destination);
-      if (more || !sequential) {
-        keep(block, range);
-      }
-      return copied;
-    }
   }
 }

@@ -60,23 +60,23 @@ public final class FileIo {
     return open.isMapped(inode);
   }
 
-  /** pread(2); 0 at the end of the file. */
-  public int read(OpenDescriptor descriptor, long offset, ByteBuffer destination) {
+  /** Begins a pread(2), which gives 0 at the end of the file. */
+  public PendingRead beginRead(OpenDescriptor descriptor, long offset, ByteBuffer destination) {
     if (offset < 0) {
       throw new FsException(Errno.EINVAL, "offset " + offset);
     }
     OpenInode file = descriptor.file();
     if (!destination.hasRemaining()) {
-      return 0;
+      return () -> 0;
     }
     if (file.content().hasEdits(offset, offset + destination.remaining())) {
       file.emptyBuffer();
     }
     file.refresh(offset);
     if (offset >= file.content().size()) {
-      return 0;
+      return () -> 0;
     }
-    return reader.read(file, offset, destination, descriptor.window());
+    return reader.begin(file, offset, destination, descriptor.window());
   }
 
   /**

@@ -6,6 +6,7 @@ import io.distfs.client.content.CommittedContent;
 import io.distfs.client.content.HoleSearch;
 import io.distfs.client.content.Ranges;
 import io.distfs.client.content.ReadPlan;
+import io.distfs.client.trace.CallTrace;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.BlockInfo;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
 
@@ -53,80 +55,139 @@ final class FileReader {
   }
 
   /**
-   * Fills the destination's remaining bytes as far as the file reaches; gives back how many.
+   * Begins to fill the destination's remaining bytes as far as the file reaches. Waits for the file
+   * map, but not for blocks.
    *
    * @param window null for a sequential reader without readahead
    */
-  int read(OpenInode file, long offset, ByteBuffer destination, @Nullable ReadWindow window) {
-    try {
-      return readWithRetries(file, offset, destination, window);
-    } catch (FsException e) {
-      if (e.errno() == Errno.EIO) {
-        failures.add(e);
-      }
-      throw e;
-    }
+  PendingRead begin(
+      OpenInode file, long offset, ByteBuffer destination, @Nullable ReadWindow window) {
+    return new Read(file, offset, destination, window);
   }
 
-  private int readWithRetries(
-      OpenInode file, long offset, ByteBuffer destination, @Nullable ReadWindow window) {
-    int position = destination.position();
-    boolean sequential = window == null || window.onRead(offset, destination.remaining());
-    int attempt = 0;
-    Deadline end = null;
-    for (int round = 0; round < ROUNDS_MAX; round++) {
-      destination.position(position);
-      ReadPlan plan = plan(file, offset, destination);
-      if (plan == null) {
-        if (window != null) {
-          window.awaitMap();
-        }
-        boolean isPartial = !sequential && file.content().ask(CommittedContent::hasManyPieces);
-        fetchMap(
-            parts,
-            file,
-            offset,
-            offset + destination.remaining(),
-            isPartial ? PIECES_BYTES : Long.MAX_VALUE);
-        continue;
+  /** One read, over its attempts. */
+  private final class Read implements PendingRead {
+    private final OpenInode file;
+    private final long offset;
+    private final ByteBuffer destination;
+    private final @Nullable ReadWindow window;
+    private final int position;
+    private final int wanted;
+    private final boolean sequential;
+    private int rounds;
+    private int retries;
+
+    /** The deadline of the first attempt that met an outage. */
+    private @Nullable Deadline end;
+
+    private Attempt attempt;
+
+    private record Attempt(int length, BlockTransfer transfer, Deadline deadline) {}
+
+    Read(OpenInode file, long offset, ByteBuffer destination, @Nullable ReadWindow window) {
+      this.file = file;
+      this.offset = offset;
+      this.destination = destination;
+      this.window = window;
+      this.position = destination.position();
+      this.wanted = destination.remaining();
+      this.sequential = window == null || window.onRead(offset, wanted);
+      this.attempt = beginAttempt();
+      if (window != null) {
+        prefetchNextFiles(file, window, attempt.length);
       }
+    }
+
+    private Attempt beginAttempt() {
+      ReadPlan plan = awaitPlan();
       // After an outage a prefetch would only be waited for, with a deadline of its own.
       if (window != null && sequential && end == null && !plan.gaps().isEmpty()) {
         window.advance(parts, offset, offset + plan.length());
       }
       Duration patience = parts.metadata().patience();
       Deadline own = Deadline.in(parts.clock(), patience);
+      Duration spent = end == null ? Duration.ZERO : patience.minus(end.leftAtMost(patience));
       try {
-        Duration spent = end == null ? Duration.ZERO : patience.minus(end.leftAtMost(patience));
-        fill(plan, offset, destination, sequential, spent);
-        destination.position(position + plan.length());
-        if (window != null) {
-          prefetchNextFiles(file, window, plan.length());
-        }
-        return plan.length();
+        var transfer =
+            new BlockTransfer(parts.cached(), layOut(plan, offset, destination), sequential, spent);
+        var _ = transfer.poll();
+        return new Attempt(plan.length(), transfer, own);
       } catch (FsException e) {
-        // Also before giving up: the next read must not fail on the same stale map.
-        file.content().told(CommittedContent::forgetMap);
-        if (e.errno() == Errno.EAGAIN && (end == null || !end.passed())) {
-          // Rewritten or repaired, and the map is old; or the servers that are away have it.
-          if (end == null) {
-            end = own;
-          } else {
-            Waiting.pause(AWAY_PAUSE);
-            round = 0;
-          }
-          continue;
-        }
-        if (attempt++ >= retriesAfter(e)) {
-          throw new FsException(
-              e.errno() == Errno.ENOENT || e.errno() == Errno.EAGAIN ? Errno.EIO : e.errno(),
-              "inode " + file.inode() + " at offset " + offset,
-              e);
-        }
+        prepareRetry(e, own);
+        return beginAttempt();
       }
     }
-    throw new FsException(
-        Errno.EIO, "inode " + file.inode() + " changes faster than its map can be read");
+
+    private ReadPlan awaitPlan() {
+      while (rounds++ < ROUNDS_MAX) {
+        destination.position(position);
+        ReadPlan plan = plan(file, offset, destination);
+        if (plan != null) {
+          return plan;
+        }
+        if (window != null) {
+          window.awaitMap();
+        }
+        boolean isPartial = !sequential && file.content().ask(CommittedContent::hasManyPieces);
+        fetchMap(parts, file, offset, offset + wanted, isPartial ? PIECES_BYTES : Long.MAX_VALUE);
+      }
+      throw logged(
+          new FsException(
+              Errno.EIO, "inode " + file.inode() + " changes faster than its map can be read"));
+    }
+
+    @Override
+    public @Nullable CompletableFuture<Void> poll() {
+      return attempt.transfer.poll();
+    }
+
+    @Override
+    public boolean isFull() {
+      return attempt.length == wanted && attempt.transfer.isComplete();
+    }
+
+    @Override
+    public int await() {
+      while (true) {
+        try {
+          attempt.transfer.await();
+          destination.position(position + attempt.length);
+          CallTrace.transferred(attempt.length, 0);
+          return attempt.length;
+        } catch (FsException e) {
+          prepareRetry(e, attempt.deadline);
+        }
+        attempt = beginAttempt();
+      }
+    }
+
+    /** Throws unless another attempt may succeed. */
+    private void prepareRetry(FsException e, Deadline own) {
+      // Also before giving up: the next read must not fail on the same stale map.
+      file.content().told(CommittedContent::forgetMap);
+      if (e.errno() == Errno.EAGAIN && (end == null || !end.passed())) {
+        // Rewritten or repaired, and the map is old; or the servers that are away have it.
+        if (end == null) {
+          end = own;
+        } else {
+          Waiting.pause(AWAY_PAUSE);
+          rounds = 0;
+        }
+      } else if (retries++ >= retriesAfter(e)) {
+        throw logged(
+            new FsException(
+                e.errno() == Errno.ENOENT || e.errno() == Errno.EAGAIN ? Errno.EIO : e.errno(),
+                "inode " + file.inode() + " at offset " + offset,
+                e));
+      }
+    }
+  }
+
+  private FsException logged(FsException failure) {
+    if (failure.errno() == Errno.EIO) {
+      failures.add(failure);
+    }
+    return failure;
   }
 
   /** Smaller files come with their maps, and larger ones have enough readahead of their own. */
@@ -209,8 +270,8 @@ final class FileReader {
     parts.attributes().learned(map.attributes(), asked);
   }
 
-  private void fill(
-      ReadPlan plan, long offset, ByteBuffer destination, boolean sequential, Duration spent) {
+  private static List<CachedBlocks.Target> layOut(
+      ReadPlan plan, long offset, ByteBuffer destination) {
     List<CachedBlocks.Target> targets = new ArrayList<>();
     for (int i = 0; i < plan.gaps().size(); i++) {
       Ranges.Range gap = plan.gaps().get(i);
@@ -218,7 +279,7 @@ final class FileReader {
       targets.addAll(
           layOut(gap, plan.placed().get(i), destination.slice(begin, (int) gap.bytes())));
     }
-    parts.cached().read(targets, sequential, spent);
+    return targets;
   }
 
   /** Fills in holes and inline data, and returns what has to come from blocks. */

@@ -244,7 +244,12 @@ final class PageMerge {
 
   private ByteBuffer read(Ranges.Range range, CommittedContent.Placed placed) {
     ByteBuffer bytes = ByteBuffer.allocate((int) range.bytes());
-    parts.cached().read(FileReader.layOut(range, placed, bytes.duplicate()), false, Duration.ZERO);
+    new BlockTransfer(
+            parts.cached(),
+            FileReader.layOut(range, placed, bytes.duplicate()),
+            false,
+            Duration.ZERO)
+        .await();
     return bytes;
   }
 

@@ -124,7 +124,7 @@ final class RangeCopy {
     long hole = reader.seek(rest.file, rest.offset, false, deadline);
     long run = Math.min(rest.length, hole - rest.offset);
     ByteBuffer data = ByteBuffer.allocate((int) Math.min(run, InlineSegment.BYTES_MAX));
-    int length = reader.read(rest.file, rest.offset, data, null);
+    int length = reader.begin(rest.file, rest.offset, data, null).await();
     FileIo.requireWithinLimit(to, length);
     long errorsBefore = target.errors().now();
     target.write(to, data.flip(), false, _ -> {});

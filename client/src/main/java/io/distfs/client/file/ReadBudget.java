@@ -2,6 +2,8 @@ package io.distfs.client.file;
 
 import io.distfs.client.call.ConcurrencyLimit;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -16,29 +18,39 @@ final class ReadBudget {
 
   private final ConcurrencyLimit limit = new ConcurrencyLimit(UNITS_MAX);
   private final LongSupplier clock;
+  private final Executor background;
   private volatile long succeededNanos;
 
-  ReadBudget(LongSupplier nanoClock) {
+  ReadBudget(LongSupplier nanoClock, Executor background) {
+    this.background = background;
     this.clock = nanoClock;
     this.succeededNanos = nanoClock.getAsLong();
   }
 
   /**
-   * Runs a read in its turn.
+   * Begins a read in its turn. Does not block.
    *
    * @param read gets the part of the wait that counts against its deadline: the time since another
    *     read last succeeded. So overload causes no timeout, and an outage costs only one deadline.
    */
-  <T> T run(int bytes, Function<Duration, T> read, Predicate<T> isSuccess) {
+  <T> CompletableFuture<T> run(
+      int bytes, Function<Duration, CompletableFuture<T>> read, Predicate<T> isSuccess) {
     long arrived = clock.getAsLong();
-    try (var _ = limit.acquire(Math.clamp(Math.ceilDiv(bytes, UNIT_BYTES), 1, UNITS_MAX))) {
-      long succeeded = succeededNanos;
-      long now = clock.getAsLong();
-      T result = read.apply(Duration.ofNanos(Math.min(now - arrived, now - succeeded)));
-      if (isSuccess.test(result)) {
-        succeededNanos = clock.getAsLong();
-      }
-      return result;
-    }
+    CompletableFuture<ConcurrencyLimit.Permit> turn =
+        limit.acquire(Math.clamp(Math.ceilDiv(bytes, UNIT_BYTES), 1, UNITS_MAX), background);
+    return turn.thenCompose(_ -> read.apply(stalledSince(arrived)))
+        .whenComplete(
+            (result, failure) -> {
+              if (failure == null && isSuccess.test(result)) {
+                succeededNanos = clock.getAsLong();
+              }
+              var _ = turn.thenAccept(ConcurrencyLimit.Permit::close);
+            });
+  }
+
+  private Duration stalledSince(long arrivedNanos) {
+    long succeeded = succeededNanos;
+    long now = clock.getAsLong();
+    return Duration.ofNanos(Math.min(now - arrivedNanos, now - succeeded));
   }
 }

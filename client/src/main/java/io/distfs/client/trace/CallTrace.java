@@ -8,6 +8,7 @@ import io.distfs.shared.runtime.Scheduler;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,9 +67,15 @@ public final class CallTrace {
 
   /** Moves this thread's call to the thread that runs the result, where it ends. */
   public static Runnable handOff(Runnable rest) {
+    Executor continuation = handOff();
+    return () -> continuation.execute(rest);
+  }
+
+  /** As {@link #handOff(Runnable)}, for a rest that is not known yet. It runs on its caller. */
+  public static Executor handOff() {
     CallTrace call = CURRENT.get();
     CURRENT.set(null);
-    return () -> {
+    return rest -> {
       CURRENT.set(call);
       try {
         rest.run();

@@ -109,7 +109,11 @@ final class ClientAssembly {
     leased.pushUpToBy(file -> metadata.uplink().demand().until(behind.push(file)));
     BlockClient blocks =
         new BlockClient(
-            calls, outside.placement(), maps(metadata), clock, deadline, settings.localReads());
+            calls,
+            outside.placement(),
+            maps(metadata),
+            clock,
+            new BlockClient.Settings(deadline, settings.localReads(), background));
     blocks.batchWhile(behind::isOn);
     CachedBlocks cached =
         new CachedBlocks(

@@ -8,6 +8,7 @@ import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.client.clock.Deadline;
 import io.distfs.client.file.FileServices;
+import io.distfs.client.file.PendingRead;
 import io.distfs.client.journal.InheritedState;
 import io.distfs.client.journal.StateRecord;
 import io.distfs.client.lease.HeldLeases;
@@ -412,7 +413,12 @@ final class DistfsVfs implements Vfs {
 
   @Override
   public int read(OpenFile file, long offset, ByteBuffer destination) {
-    return opened.read(file, offset, destination);
+    return beginRead(file, offset, destination).await();
+  }
+
+  @Override
+  public PendingRead beginRead(OpenFile file, long offset, ByteBuffer destination) {
+    return opened.beginRead(file, offset, destination);
   }
 
   @Override

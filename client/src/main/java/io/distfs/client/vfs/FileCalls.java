@@ -3,6 +3,7 @@ package io.distfs.client.vfs;
 import io.distfs.client.access.AccessTimes;
 import io.distfs.client.call.Cancellation;
 import io.distfs.client.file.FileServices;
+import io.distfs.client.file.PendingRead;
 import io.distfs.client.lock.Locks;
 import io.distfs.client.trace.CallTrace;
 import io.distfs.shared.error.Errno;
@@ -26,15 +27,14 @@ final class FileCalls {
     this.access = access;
   }
 
-  int read(Vfs.OpenFile file, long offset, ByteBuffer destination) {
+  PendingRead beginRead(Vfs.OpenFile file, long offset, ByteBuffer destination) {
     OpenHandle handle = sound(file);
     boolean counts = destination.hasRemaining();
-    int count = files.io().read(handle.descriptor(), offset, destination);
-    CallTrace.transferred(count, 0);
+    PendingRead read = files.io().beginRead(handle.descriptor(), offset, destination);
     if (counts) {
       wasRead(handle);
     }
-    return count;
+    return read;
   }
 
   boolean awaitsRead(Vfs.OpenFile file) {

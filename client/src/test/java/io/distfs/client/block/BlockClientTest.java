@@ -16,6 +16,7 @@ import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.BlockPiece;
+import io.distfs.shared.runtime.Futures;
 import io.distfs.shared.transport.Payload;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -42,7 +43,12 @@ final class BlockClientTest {
           new MetadataClient.Settings(cluster.addresses(), DEADLINE, "test"),
           new HoldsNothing());
   private final BlockClient blocks =
-      new BlockClient(cluster, FakeCluster.placement(), cluster::map, clock, DEADLINE, false);
+      new BlockClient(
+          cluster,
+          FakeCluster.placement(),
+          cluster::map,
+          clock,
+          new BlockClient.Settings(DEADLINE, false, Thread::startVirtualThread));
 
   @BeforeEach
   void connect() {
@@ -93,9 +99,50 @@ final class BlockClientTest {
     BlockInfo block = new BlockInfo(written.block(), 10_000, written.checksum(), servers, 3);
     cluster.blocks.corrupt(1);
 
-    assertThatThrownBy(() -> blocks.read(block, 0, 10_000, DEADLINE))
+    assertThatThrownBy(() -> Futures.join(blocks.read(new BlockSlice(block, 0, 10_000), DEADLINE)))
         .hasMessageContaining("EIO")
         .hasNoCause();
+  }
+
+  @Test
+  void eachUnitIsTakenFromAReplicaWhereItIsIntact() {
+    BlockInfo block = write(1 << 20);
+    cluster.blocks.corrupt(1, 100_000);
+    cluster.blocks.corrupt(2, 120_000);
+    cluster.kill(3);
+    ByteBuffer bytes = ByteBuffer.allocate(block.length());
+
+    try (BlockRange range =
+        Futures.join(blocks.read(new BlockSlice(block, 0, block.length()), DEADLINE))) {
+      assertThat(range.copy(0, bytes)).isEqualTo(block.length());
+    }
+
+    assertThat(bytes.array()).containsOnly(0);
+    assertThat(cluster.blocks.reads.get()).isLessThan(30);
+    assertThat(cluster.blocks.openPayloads).hasValue(0);
+    cluster.revive(3);
+  }
+
+  @Test
+  void unitThatIsDamagedEverywhereFailsTheRead() {
+    BlockInfo block = write(1 << 20);
+    List.of(1, 2, 3).forEach(server -> cluster.blocks.corrupt(server, 900_000));
+
+    assertThatThrownBy(
+            () -> Futures.join(blocks.read(new BlockSlice(block, 0, block.length()), DEADLINE)))
+        .hasMessageContaining("EIO");
+    assertThat(cluster.blocks.openPayloads).hasValue(0);
+  }
+
+  @Test
+  void halvesOfAnotherBlockAreNotJoined() {
+    BlockInfo written = write(10_000);
+    BlockInfo block =
+        new BlockInfo(written.block(), 10_000, ~written.checksum(), written.servers(), 3);
+
+    assertThatThrownBy(() -> Futures.join(blocks.read(new BlockSlice(block, 0, 10_000), DEADLINE)))
+        .hasMessageContaining("committed checksum");
+    assertThat(cluster.blocks.openPayloads).hasValue(0);
   }
 
   @Test
@@ -103,7 +150,8 @@ final class BlockClientTest {
     BlockInfo block = write(10_000);
     List.of(1, 2, 3).forEach(cluster::kill);
 
-    assertThatThrownBy(() -> blocks.read(block, 0, 10_000, Duration.ZERO))
+    assertThatThrownBy(
+            () -> Futures.join(blocks.read(new BlockSlice(block, 0, 10_000), Duration.ZERO)))
         .hasMessageContaining("EIO")
         .cause()
         .hasMessageContaining("EHOSTDOWN");
@@ -195,7 +243,12 @@ final class BlockClientTest {
             before.servers().stream().filter(server -> !server.id().equals(gone)).toList());
     ClusterMaps maps = () -> cluster.blocks.unforced.get() == 0 ? before : after;
     try (BlockClient following =
-        new BlockClient(cluster, FakeCluster.placement(), maps, clock, DEADLINE, false)) {
+        new BlockClient(
+            cluster,
+            FakeCluster.placement(),
+            maps,
+            clock,
+            new BlockClient.Settings(DEADLINE, false, Thread::startVirtualThread))) {
       assertThat(write(following, 10_000).servers()).hasSize(2).doesNotContain(gone);
     }
     assertThat(cluster.blocks.unforced.get()).isEqualTo(1);
@@ -223,7 +276,12 @@ final class BlockClientTest {
           }
         };
     try (BlockClient late =
-        new BlockClient(cluster, FakeCluster.placement(), maps, clock, DEADLINE, false)) {
+        new BlockClient(
+            cluster,
+            FakeCluster.placement(),
+            maps,
+            clock,
+            new BlockClient.Settings(DEADLINE, false, Thread::startVirtualThread))) {
       assertThat(write(late, 10_000).servers()).hasSize(3);
     }
   }
@@ -245,8 +303,7 @@ final class BlockClientTest {
             FakeCluster.placement(),
             cluster::map,
             ClientClock.system(),
-            deadline,
-            false)) {
+            new BlockClient.Settings(deadline, false, Thread::startVirtualThread))) {
       List<CompletableFuture<BlockInfo>> writes = new ArrayList<>();
       for (int i = 0; i < 5 * BlockClient.WRITES_MAX; i++) {
         writes.add(

@@ -10,9 +10,11 @@ import io.distfs.client.meta.MetadataClient;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.BlockPiece;
 import io.distfs.shared.message.BlockRead;
 import io.distfs.shared.message.VectorRead;
+import io.distfs.shared.runtime.Futures;
 import io.distfs.shared.transport.Payload;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -20,6 +22,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -53,7 +56,12 @@ final class SlowReplicaTest {
           new MetadataClient.Settings(cluster.addresses(), DEADLINE, "test"),
           new HoldsNothing());
   private final BlockClient blocks =
-      new BlockClient(cluster, FakeCluster.placement(), cluster::map, clock, DEADLINE, false);
+      new BlockClient(
+          cluster,
+          FakeCluster.placement(),
+          cluster::map,
+          clock,
+          new BlockClient.Settings(DEADLINE, false, Thread::startVirtualThread));
 
   private void serve(int index) {
     requests[index]++;
@@ -78,30 +86,73 @@ final class SlowReplicaTest {
   private int[] read(BlockInfo block) {
     Arrays.fill(requests, 0);
     for (int i = 0; i < 90; i++) {
-      blocks.read(block, 0, 100, DEADLINE).close();
+      Futures.join(blocks.read(new BlockSlice(block, 0, 100), DEADLINE)).close();
     }
     return requests;
+  }
+
+  /** The index of the server that gets the reads while all are fast. */
+  private int preferred(BlockInfo block) {
+    int[] counts = read(block);
+    assertThat(counts).containsExactlyInAnyOrder(90, 0, 0);
+    return IntStream.range(0, counts.length).filter(i -> counts[i] > 0).findAny().orElseThrow();
   }
 
   @Test
   void slowReplicaIsAvoidedProbedAndUsedAgainOnceItIsFast() {
     BlockInfo block = write();
-    millis[0] = 500;
-    assertThat(read(block)[0]).isEqualTo(2);
-    assertThat(read(block)[0]).isZero();
+    int usual = preferred(block);
+    millis[usual] = 500;
+    assertThat(read(block)[usual]).isEqualTo(2);
+    assertThat(read(block)[usual]).isZero();
 
     clock.advance(Duration.ofSeconds(10));
-    assertThat(read(block)[0]).as("probes").isOne();
+    assertThat(read(block)[usual]).as("probes").isOne();
 
-    millis[0] = 1;
+    millis[usual] = 1;
     clock.advance(Duration.ofSeconds(10));
+    assertThat(read(block)[usual]).isEqualTo(90);
+  }
+
+  @Test
+  void allBlocksAreReadFromOneReplica() {
+    int usual = preferred(write());
+
+    for (int i = 0; i < 5; i++) {
+      assertThat(preferred(write())).isEqualTo(usual);
+    }
+  }
+
+  @Test
+  void readsSpreadWhenTheDisksLimitThem() {
+    BlockInfo block = write();
+    Arrays.fill(millis, 15);
+    read(block);
+
     assertThat(read(block)).containsExactly(30, 30, 30);
+  }
+
+  @Test
+  void readsBeyondTheLimitGoToTheOtherReplicas() {
+    ServerHealth health = new ServerHealth(clock);
+    List<ServerId> replicas = write().servers();
+    ServerId usual = health.inReadOrder(replicas).getFirst();
+
+    for (int i = 0; i < 2 * ReplicaOrder.LOAD_MAX; i++) {
+      health.begin(health.inReadOrder(replicas).getFirst());
+    }
+
+    for (ServerId server : replicas) {
+      assertThat(health.load(server))
+          .isEqualTo(ReplicaOrder.LOAD_MAX / (server.equals(usual) ? 1 : 2));
+    }
   }
 
   @Test
   void uniformlySlowReplicasShareTheReads() {
     BlockInfo block = write();
     Arrays.fill(millis, 500);
+    read(block);
 
     assertThat(read(block)).containsExactly(30, 30, 30);
   }
@@ -120,13 +171,15 @@ final class SlowReplicaTest {
   @Test
   void vectoredReadsAvoidItToo() {
     BlockInfo block = write();
-    int usual = block.servers().getFirst().value() - 1;
+    int usual = preferred(block);
+    Arrays.fill(requests, 0);
     millis[usual] = 500;
 
     for (int i = 0; i < 30; i++) {
       blocks
           .tryRead(
               List.of(new BlockSlice(block, 0, 100), new BlockSlice(block, 8192, 100)), DEADLINE)
+          .join()
           .forEach(range -> Objects.requireNonNull(range).close());
     }
 

@@ -97,6 +97,11 @@ public final class FakeBlocks {
     }
   }
 
+  /** Likewise at one offset. */
+  public synchronized void corrupt(int server, int offset) {
+    of(new ServerId(server)).values().forEach(block -> block[offset] ^= 1);
+  }
+
   /** Number of blocks a server holds. */
   public synchronized int count(int server) {
     return of(new ServerId(server)).size();

@@ -2,11 +2,10 @@ package io.distfs.client.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distfs.client.call.BeforeWait;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,26 +15,20 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ReadBudgetTest {
   @ParameterizedTest
   @CsvSource({"true, 0", "false, 7"})
-  void waitCountsAgainstTheDeadlineOnlyIfNoReadSucceeds(boolean succeeds, long countedNanos)
-      throws Exception {
+  void waitCountsAgainstTheDeadlineOnlyIfNoReadSucceeds(boolean succeeds, long countedNanos) {
     AtomicLong clock = new AtomicLong();
-    ReadBudget budget = new ReadBudget(clock::get);
-    CompletableFuture<Void> waits = new CompletableFuture<>();
-    FutureTask<Duration> second =
-        new FutureTask<>(
-            () -> {
-              BeforeWait.run(() -> waits.complete(null));
-              return budget.run(1, counted -> counted, _ -> true);
-            });
-    long _ =
-        budget.run(
-            64 << 20,
-            _ -> {
-              Thread _ = Thread.startVirtualThread(second);
-              waits.orTimeout(30, TimeUnit.SECONDS).join();
-              return clock.addAndGet(7);
-            },
-            _ -> succeeds);
-    assertThat(second.get()).isEqualTo(Duration.ofNanos(countedNanos));
+    Queue<Runnable> waiters = new ArrayDeque<>();
+    ReadBudget budget = new ReadBudget(clock::get, waiters::add);
+    CompletableFuture<Boolean> first = new CompletableFuture<>();
+    var _ = budget.run(64 << 20, _ -> first, Boolean::booleanValue);
+    CompletableFuture<Duration> second =
+        budget.run(1, CompletableFuture::completedFuture, _ -> true);
+    assertThat(second).isNotDone();
+
+    clock.addAndGet(7);
+    first.complete(succeeds);
+    waiters.remove().run();
+
+    assertThat(second).isCompletedWithValue(Duration.ofNanos(countedNanos));
   }
 }

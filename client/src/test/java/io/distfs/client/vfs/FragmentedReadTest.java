@@ -2,12 +2,17 @@ package io.distfs.client.vfs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distfs.client.call.BeforeWait;
 import io.distfs.client.fake.FakeCluster;
+import io.distfs.client.file.PendingRead;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.Credentials;
+import java.lang.foreign.Arena;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -89,6 +94,36 @@ class FragmentedReadTest {
   void randomReadOfManyExtentsIsOneRequest() {
     assertReads(fragment(1400, PAGE), SIZE / 2, SIZE / 2 + REQUEST, REQUEST);
     assertThat(cluster.blocks.reads).hasValue(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1400})
+  void readIsFilledWithoutAThreadThatWaits(int writes) {
+    Vfs.OpenFile file = fragment(writes, PAGE);
+    ByteBuffer bytes = ByteBuffer.allocate(REQUEST);
+    PendingRead read = reader.vfs.beginRead(file, SIZE / 2, bytes);
+    AtomicInteger waits = new AtomicInteger();
+    BeforeWait.run(waits::incrementAndGet);
+
+    for (var next = read.poll(); next != null; next = read.poll()) {
+      next.join();
+    }
+
+    assertThat(read.isFull()).isTrue();
+    assertThat(read.await()).isEqualTo(REQUEST);
+    assertThat(waits).hasValue(0);
+    assertThat(bytes.flip()).isEqualTo(ByteBuffer.wrap(model, SIZE / 2, REQUEST));
+  }
+
+  @Test
+  void blockingReadFillsMemoryThatOnlyItsCallerMayTouch() {
+    Vfs.OpenFile file = fragment(140, PAGE);
+    try (Arena arena = Arena.ofConfined()) {
+      ByteBuffer bytes = arena.allocate(SIZE).asByteBuffer();
+
+      assertThat(reader.vfs.read(file, 0, bytes)).isEqualTo(SIZE);
+      assertThat(bytes.flip().mismatch(ByteBuffer.wrap(model))).isEqualTo(-1);
+    }
   }
 
   @Test

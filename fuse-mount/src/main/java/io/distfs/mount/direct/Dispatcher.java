@@ -21,14 +21,10 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.key.UserMapping;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Has each request carried out by who knows how; an exception becomes the answer. Thread-safe. */
 final class Dispatcher implements Workers.Dispatch {
   private static final long INTERRUPT_UNIQUE = at(INTERRUPT_IN, "unique");
-
-  private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
 
   private final HandleTable<OpenFile> open;
   private final Handles handles;
@@ -109,9 +105,7 @@ final class Dispatcher implements Workers.Dispatch {
       }
       CompoundCall.run(ResentRequests.original(exchange.unique()), () -> serve(exchange));
     } catch (FsException e) {
-      LOG.debug("request {}: {}", exchange.opcode(), e.getMessage());
-      exchange.errorUnlessAnswered(
-          e.errno() == Errno.ESTALE && handles.isLost(exchange.node()) ? Errno.EIO : e.errno());
+      handles.fail(exchange, e);
     }
   }
 

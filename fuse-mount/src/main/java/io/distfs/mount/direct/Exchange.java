@@ -8,6 +8,7 @@ import io.distfs.client.journal.StateRecord;
 import io.distfs.client.trace.CallTrace;
 import io.distfs.client.vfs.Vfs;
 import io.distfs.mount.adapter.NodeIds;
+import io.distfs.mount.pagecache.IoRequest;
 import io.distfs.mount.pagecache.MappedIo;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -27,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One request at a time, and the memory its answer is laid out in. Confined to its worker; nothing
- * is allocated for a request.
+ * One request at a time, and the memory its answer is laid out in. One thread at a time uses it;
+ * nothing is allocated for a request.
  *
  * <pre>
  *   request:  fuse_in_header | body, up to 1 MiB of data
@@ -82,6 +83,7 @@ final class Exchange implements AutoCloseable {
 
   private final MemorySegment vector;
 
+  private Supplier<IoRequest.@Nullable Deferral> deferral = () -> null;
   private boolean answered;
   private UserMapping mapping = UserMapping.none();
 
@@ -341,6 +343,16 @@ final class Exchange implements AutoCloseable {
     }
     return new MappedIo.Request(
         unique(), pid(), file, offset, new DetachedResponse(new ShortReplies(device), unique()));
+  }
+
+  /** Names the worker's way to go on without this exchange. */
+  void deferWith(Supplier<IoRequest.@Nullable Deferral> worker) {
+    deferral = worker;
+  }
+
+  /** Keeps this exchange for its request; null if the calling thread has to respond. */
+  IoRequest.@Nullable Deferral defer() {
+    return deferral.get();
   }
 
   boolean ok() {

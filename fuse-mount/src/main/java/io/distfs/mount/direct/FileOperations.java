@@ -29,6 +29,7 @@ import io.distfs.shared.libc.OpenFlags;
 import java.nio.ByteBuffer;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * open, create, tmpfile, read, write, flush, release, fsync, fallocate, lseek and copy_file_range.
@@ -228,14 +229,30 @@ final class FileOperations {
     }
   }
 
-  private static IoRequest request(
+  private IoRequest request(
       Exchange exchange, OpenFile file, long offset, ByteBuffer buffer, IntPredicate reply) {
     return new IoRequest(
         file,
         exchange.pid(),
         offset,
         buffer,
-        new IoRequest.Response(reply, exchange::error, () -> exchange.detach(file, offset)));
+        new IoRequest.Response(
+            reply, exchange::error, () -> exchange.detach(file, offset), () -> defer(exchange)));
+  }
+
+  private IoRequest.@Nullable Deferral defer(Exchange exchange) {
+    IoRequest.Deferral deferral = exchange.defer();
+    return deferral == null
+        ? null
+        : (rest, mayBlock) -> deferral.finish(() -> respondWith(exchange, rest), mayBlock);
+  }
+
+  private void respondWith(Exchange exchange, Runnable rest) {
+    try {
+      rest.run();
+    } catch (FsException e) {
+      handles.fail(exchange, e);
+    }
   }
 
   private void beforeWrite(Exchange exchange, OpenFile file) {

@@ -6,17 +6,23 @@ import io.distfs.client.journal.StateRecord;
 import io.distfs.client.vfs.ResumableClient;
 import io.distfs.client.vfs.Vfs;
 import io.distfs.mount.adapter.HandleTable;
+import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.InodeId;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The kernel's handles of files and directories, each in the journal before the kernel has it.
  * Thread-safe.
  */
 final class Handles {
+  private static final Logger LOG = LoggerFactory.getLogger(Handles.class);
+
   private final HandleTable<Vfs.OpenFile> files = new HandleTable<>();
   private final HandleTable<Vfs.OpenDirectory> directories = new HandleTable<>();
   private final StateJournal journal;
@@ -92,5 +98,12 @@ final class Handles {
 
   boolean isFenced(InodeId inode) {
     return client != null && client.isFenced(inode);
+  }
+
+  /** Responds with a failure, unless the request has its response. */
+  void fail(Exchange exchange, FsException failure) {
+    LOG.debug("request {}: {}", exchange.opcode(), failure.getMessage());
+    boolean isLost = failure.errno() == Errno.ESTALE && isLost(exchange.node());
+    exchange.errorUnlessAnswered(isLost ? Errno.EIO : failure.errno());
   }
 }

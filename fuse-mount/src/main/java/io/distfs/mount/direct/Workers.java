@@ -9,13 +9,14 @@ import io.distfs.mount.adapter.FailedLookups;
 import io.distfs.mount.adapter.KilledCallers;
 import io.distfs.mount.adapter.NodeIds;
 import io.distfs.mount.adapter.RequestPriority;
+import io.distfs.mount.pagecache.IoRequest;
 import io.distfs.shared.error.Errno;
-import java.lang.foreign.Arena;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,14 +55,13 @@ final class Workers {
   private static final long WRITE_SIZE = at(WRITE_IN, "size");
 
   private final Device device;
-  private final NodeIds nodes;
   private final Dispatch dispatch;
-  private final KilledCallers killed;
   private final Leadership leadership = new Leadership(LEADERS);
   private final RequestGate gate = new RequestGate();
   private final int threadCount;
   private final int threadsMax;
   private final OverflowRequests overflow;
+  private final DeferredRequests deferred;
   private final AtomicInteger threads;
   private final AtomicInteger started = new AtomicInteger();
   private final CountDownLatch ended = new CountDownLatch(1);
@@ -87,13 +87,15 @@ final class Workers {
 
   Workers(Device device, NodeIds nodes, Dispatch dispatch, KilledCallers killed, Counts counts) {
     this.device = device;
-    this.nodes = nodes;
+
     this.dispatch = dispatch;
-    this.killed = killed;
+
     this.threadCount = counts.threads();
     this.threadsMax = Math.max(WAITING_MAX, threadCount) + 1;
     this.overflow =
         new OverflowRequests(killed, (exchange, slot) -> serve(exchange, slot, dispatch));
+    this.deferred =
+        new DeferredRequests(arena -> new Exchange(device, nodes, arena), killed, Workers::guard);
     this.spareCores = new Semaphore(Math.min(counts.busyMax(), threadCount) - 1);
     this.threads = new AtomicInteger(threadCount);
   }
@@ -102,9 +104,9 @@ final class Workers {
     return gate;
   }
 
-  /** As {@link RequestGate#drain}, and also for the requests that have overflowed. */
+  /** As {@link RequestGate#drain}, and also for the requests that have left their workers. */
   boolean drain() {
-    return gate.drain() && overflow.isIdle();
+    return gate.drain() && overflow.isIdle() && deferred.isIdle();
   }
 
   /** They read once the {@link #gate} is open. */
@@ -147,9 +149,9 @@ final class Workers {
   }
 
   /** Memory for a worker's requests; null for one more than are wanted, where there is none. */
-  private @Nullable Exchange exchange(Arena arena) {
+  private DeferredRequests.@Nullable Context context() {
     try {
-      return new Exchange(device, nodes, arena);
+      return deferred.newContext();
     } catch (OutOfMemoryError e) {
       if (!isOneTooMany()) {
         throw e;
@@ -166,22 +168,21 @@ final class Workers {
   }
 
   private void run() {
-    KilledCallers.Slot slot = killed.slot();
     boolean spare = false;
-    try (Arena arena = Arena.ofConfined();
-        Exchange exchange = exchange(arena);
-        RequestGate.Pass pass = gate.register()) {
-      spare = exchange == null || new Worker(exchange, slot, pass).run();
+    try (RequestGate.Pass pass = gate.register()) {
+      DeferredRequests.Context first = context();
+      spare = first == null || new Worker(first, pass).runAndClose();
     } catch (RuntimeException | Error e) {
       failed = true;
       LOG.error("a worker failed unexpectedly; stopping the mount", e);
     } finally {
-      killed.remove(slot);
+
       if (!spare) {
         leadership.end(); // this one ends with the mount, or with an error that ends it
         stopped = true;
         if (threads.decrementAndGet() == 0) {
           overflow.awaitIdle();
+          deferred.awaitIdle();
           ended.countDown();
         }
       }
@@ -190,20 +191,27 @@ final class Workers {
 
   /** One thread's part. Confined to it. */
   private final class Worker implements Dispatch {
-    private final Exchange exchange;
-    private final KilledCallers.Slot slot;
+    private final Supplier<IoRequest.@Nullable Deferral> deferral = this::defer;
     private final Leadership.Follower follower = new Leadership.Follower();
     private final RequestGate.Pass pass;
+    private DeferredRequests.Context context;
     private boolean leading;
 
-    Worker(Exchange exchange, KilledCallers.Slot slot, RequestGate.Pass pass) {
+    Worker(DeferredRequests.Context context, RequestGate.Pass pass) {
       this.pass = pass;
-      this.exchange = exchange;
-      this.slot = slot;
+      this.context = context;
     }
 
     /** True if it ends because there are enough others, false if the mount does. */
-    boolean run() {
+    boolean runAndClose() {
+      try {
+        return run();
+      } finally {
+        context.close();
+      }
+    }
+
+    private boolean run() {
       RequestPriority.takeForThread();
       BeforeWait.run(this::handLeadOn);
       while (true) {
@@ -214,6 +222,7 @@ final class Workers {
               return false;
             }
             case IDLE -> {
+              deferred.trim();
               if (isOneTooMany()) {
                 if (!leadership.isVacant()) {
                   return true;
@@ -225,11 +234,12 @@ final class Workers {
           }
         }
         pass.beginRead();
+        Exchange exchange = context.exchange;
         int received = exchange.receive();
         if (received >= 0) {
           pass.beginWork();
           if (!mustKeepReading() || !overflow.tryServe(exchange)) {
-            serve(exchange, slot, this);
+            serveOrDefer();
           }
           pass.end();
         } else if (!isTransient(-received)) {
@@ -241,6 +251,25 @@ final class Workers {
           return false;
         }
       }
+    }
+
+    private void serveOrDefer() {
+      DeferredRequests.Context served = context;
+      served.exchange.deferWith(deferral);
+      begin(served.exchange, served.slot, this);
+      if (served.equals(context)) {
+        served.slot.end();
+      }
+    }
+
+    private IoRequest.@Nullable Deferral defer() {
+      DeferredRequests.Context next = deferred.acquireReplacement();
+      if (next == null) {
+        return null;
+      }
+      DeferredRequests.Context served = context;
+      context = next;
+      return deferred.defer(served);
     }
 
     private void handLeadOn() {
@@ -256,7 +285,7 @@ final class Workers {
     /** Whether the request could leave the device without a reader. */
     private boolean mustKeepReading() {
       return threads.get() >= threadsMax
-          && mayWait(exchange.opcode())
+          && mayWait(context.exchange.opcode())
           && !leadership.awaitFollower(PROGRESS_NANOS);
     }
 
@@ -277,10 +306,19 @@ final class Workers {
   }
 
   private static void serve(Exchange exchange, KilledCallers.Slot slot, Dispatch dispatch) {
+    begin(exchange, slot, dispatch);
+    slot.end();
+  }
+
+  private static void begin(Exchange exchange, KilledCallers.Slot slot, Dispatch dispatch) {
     slot.begin(exchange.unique(), exchange.pid(), asks(exchange.opcode()));
     slot.bindToThread();
+    guard(exchange, () -> dispatch.handle(exchange));
+  }
+
+  private static void guard(Exchange exchange, Runnable step) {
     try {
-      dispatch.handle(exchange);
+      step.run();
     } catch (RuntimeException | Error e) {
       // The top of a request: going further would leave the caller waiting and end the mount for
       // all, for what may pass (a thread that cannot be started) or concern one request only.
@@ -288,8 +326,6 @@ final class Workers {
       Errno errno = asksForName ? FailedLookups.UNJUDGED : Errno.EIO;
       LOG.error("request {} failed unexpectedly; the caller gets {}", exchange.opcode(), errno, e);
       exchange.errorUnlessAnswered(errno);
-    } finally {
-      slot.end();
     }
   }
 

@@ -10,7 +10,6 @@ import io.distfs.client.vfs.Vfs;
 import io.distfs.client.vfs.Vfs.OpenFile;
 import io.distfs.mount.adapter.DirectoryNodes;
 import io.distfs.mount.adapter.FuseSettings;
-import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.Credentials;
@@ -258,20 +257,16 @@ public final class KernelFiles implements AutoCloseable {
   /** A read that bypasses the page cache. */
   public void readUncached(long handle, IoRequest request) {
     policy.used(handle);
-    int count =
-        UncachedReads.read(vfs, request.file(), request.offset(), request.buffer().duplicate());
-    boolean _ = request.response().transferred(count);
+    UncachedReads.read(vfs, request);
   }
 
   /** A read that fills pages. */
   public void readPages(long handle, IoRequest request) {
     policy.used(handle);
     uncached.paging(request.inode());
-    try {
-      reads.read(request);
-    } catch (FsException e) {
-      mapped.readFailed(request.response().detach(), request.length(), e);
-    }
+    reads.read(
+        request,
+        failure -> mapped.readFailed(request.response().detach(), request.length(), failure));
   }
 
   /**

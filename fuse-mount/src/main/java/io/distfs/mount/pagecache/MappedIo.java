@@ -95,7 +95,11 @@ public final class MappedIo implements AutoCloseable {
         isFault,
         () -> {
           reads.pause(read, RETRY_INTERVAL);
-          reads.read(read);
+          reads.read(
+              read,
+              again -> {
+                throw again;
+              });
         });
   }
 

@@ -2,10 +2,12 @@ package io.distfs.mount.pagecache;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.distfs.client.call.Waiting;
+import io.distfs.client.file.PendingRead;
 import io.distfs.client.vfs.Vfs;
 import io.distfs.mount.pagecache.ShortReads.Read;
 import io.distfs.mount.pagecache.ShortReads.Verdict;
 import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.InodeId;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -16,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Fills the kernel's pages, under a lease: other callers that wait for the same pages may have come
@@ -59,20 +62,15 @@ final class PageReads {
     this.callers = callers;
   }
 
-  /** Responds to a read of pages, unless it throws. */
-  void read(IoRequest request) {
-    CachedFile file = files.get(request.inode());
-    Filling filling = new Filling(request, file);
+  /**
+   * Responds to a read of pages.
+   *
+   * @param onFailure takes over a read that has failed without a response, or throws
+   */
+  void read(IoRequest request, Consumer<FsException> onFailure) {
+    Filling filling = new Filling(request, files.get(request.inode()), onFailure);
     inFlight.add(filling);
-    try (var _ = filling.fill) {
-      file.pending.whileReading(filling::run);
-    } catch (RuntimeException | Error e) {
-      file.pages.leftUnfilled(request.offset(), request.end());
-      throw e;
-    } finally {
-      inFlight.remove(filling);
-    }
-    filling.keepTurn();
+    filling.begin();
   }
 
   /** Waits between two attempts to read pages, without holding up a recall. */
@@ -92,13 +90,16 @@ final class PageReads {
     Waiting.upTo(CompletableFuture.allOf(ends), READ_MAX);
   }
 
-  /** One request. Confined to its worker. */
+  /** One request. One thread at a time serves it. */
   private final class Filling {
     private final IoRequest request;
     private final InodeId inode;
     private final CachedFile file;
     private final Read read;
     private final PageFills.Fill fill;
+    private final Consumer<FsException> onFailure;
+    private final Runnable endPending;
+    private final Runnable endShield;
 
     /** Whether it may not be readahead. Judged on arrival, when the kernel has just sent it. */
     private final boolean isShielded;
@@ -109,7 +110,17 @@ final class PageReads {
     private boolean hasLowered;
     private boolean awaitsCorrection;
 
-    Filling(IoRequest request, CachedFile file) {
+    /** Bytes on their way. Recalls leave the pages out until they have arrived. */
+    private record Fetch(long begunNanos, RecalledPages.Locked pages, PendingRead bytes) {
+      int await() {
+        try (pages) {
+          return bytes.await();
+        }
+      }
+    }
+
+    Filling(IoRequest request, CachedFile file, Consumer<FsException> onFailure) {
+      this.onFailure = onFailure;
       this.request = request;
       this.inode = request.inode();
       this.file = file;
@@ -118,13 +129,54 @@ final class PageReads {
       this.fill = file.fills.begin(origin, request.offset(), request.end());
       this.isShielded =
           !read.isReadahead() && !file.pages.isReadAhead(request.offset(), origin.receivedNanos());
+      this.endPending = file.pending.beginRead();
+      this.endShield = isShielded ? file.shielded.begin(request.offset()) : () -> {};
     }
 
-    void run() {
-      if (isShielded) {
-        file.shielded.run(request.offset(), this::fill);
+    void begin() {
+      writes.await(inode, request.offset(), request.length());
+      if (file.ask(reads -> reads.bytesToRepeat(read, CachedFile.now()) != null)) {
+        finish(() -> fill(attempt()));
       } else {
-        fill();
+        Fetch first = fetch();
+        request.whenRead(
+            first.bytes, () -> shortcut(first), () -> finish(() -> fill(complete(first))));
+      }
+    }
+
+    /** What sends a full buffer without blocking; null if more has to be done. */
+    private @Nullable Runnable shortcut(Fetch fetch) {
+      if (mayBeExposed(request.length())) {
+        return null;
+      }
+      fetch.pages.close();
+      return decide(request.length(), () -> isLeased(fetch)) == Verdict.SEND
+          ? () -> finish(() -> send(fetch.await()))
+          : null;
+    }
+
+    /** Runs the last step, which responds unless it throws. */
+    private void finish(Runnable step) {
+      try {
+        endAfter(step);
+      } catch (FsException e) {
+        onFailure.accept(e);
+        return;
+      }
+      keepTurn();
+    }
+
+    private void endAfter(Runnable step) {
+      try (fill) {
+        step.run();
+      } catch (RuntimeException | Error e) {
+        file.pages.leftUnfilled(request.offset(), request.end());
+        throw e;
+      } finally {
+        attempt.complete(null);
+        endShield.run();
+        endPending.run();
+        inFlight.remove(this);
       }
     }
 
@@ -136,14 +188,17 @@ final class PageReads {
       return isShielded ? ShortReads.SETTLE_NANOS + (awaitsCorrection ? CORRECTION_NANOS : 0) : 0;
     }
 
-    private void fill() {
-      writes.await(inode, request.offset(), request.length());
-      for (int tries = 0; tries < TRIES_MAX; tries++) {
+    /** Continues after the first attempt, unless that has responded. */
+    private void fill(boolean hasResponded) {
+      if (hasResponded) {
+        return;
+      }
+      for (int tries = 1; tries < TRIES_MAX; tries++) {
+        try (var _ = kernel.locked(request, patienceNanos())) {
+          Waiting.pause(Duration.ofMillis(tries - 1));
+        }
         if (attempt()) {
           return;
-        }
-        try (var _ = kernel.locked(request, patienceNanos())) {
-          Waiting.pause(Duration.ofMillis(tries));
         }
       }
       int count = readBytes();
@@ -155,27 +210,48 @@ final class PageReads {
 
     private boolean attempt() {
       Optional<Decision> repetition = file.ask(this::decideOnRepetition);
-      if (repetition.isPresent()) {
-        return carryOut(repetition.get());
-      }
+      return repetition.isPresent() ? carryOut(repetition.get()) : complete(fetch());
+    }
+
+    /** Begins an attempt. A failure is kept for its end. */
+    private Fetch fetch() {
       long begun = CachedFile.now();
       attempt = new CompletableFuture<>();
       fill.restart();
+      RecalledPages.Locked pages = kernel.locked(request, patienceNanos());
       try {
-        int count = readBytes();
+        return new Fetch(
+            begun,
+            pages,
+            vfs.beginRead(request.file(), request.offset(), request.buffer().duplicate()));
+      } catch (RuntimeException | Error e) {
+        return new Fetch(
+            begun,
+            pages,
+            () -> {
+              throw e;
+            });
+      }
+    }
+
+    /** Ends an attempt; false if the read has to wait. */
+    private boolean complete(Fetch fetch) {
+      try {
+        int count = fetch.await();
         long size = sizeToRaise(count);
-        if (size > 0 && vfs.mayKeepContent(inode, begun) && mayRaiseTo(size)) {
+        if (size > 0 && vfs.mayKeepContent(inode, fetch.begunNanos) && mayRaiseTo(size)) {
           kernel.raiseSize(inode, size, size <= request.end());
         }
-        return respond(
-            count,
-            () ->
-                !fill.isOverwritten()
-                    && (vfs.mayKeepContent(inode, begun)
-                        || (isShielded && file.shielded.borrowLease(begun))));
+        return respond(count, () -> isLeased(fetch));
       } finally {
         attempt.complete(null);
       }
+    }
+
+    private boolean isLeased(Fetch fetch) {
+      return !fill.isOverwritten()
+          && (vfs.mayKeepContent(inode, fetch.begunNanos)
+              || (isShielded && file.shielded.borrowLease(fetch.begunNanos)));
     }
 
     private Optional<Decision> decideOnRepetition(ShortReads reads) {
@@ -200,12 +276,16 @@ final class PageReads {
      * CachedPages}.
      */
     private long sizeToRaise(int count) {
-      if (count == 0 || !file.hasWriters() || !file.pages.mayExceedSize(request.offset() + count)) {
+      if (!mayBeExposed(count)) {
         return 0;
       }
       try (var _ = kernel.locked(request, patienceNanos())) {
         return vfs.getAttributes(inode).size();
       }
+    }
+
+    private boolean mayBeExposed(int count) {
+      return count > 0 && file.hasWriters() && file.pages.mayExceedSize(request.offset() + count);
     }
 
     /**
@@ -216,11 +296,15 @@ final class PageReads {
       return !file.pending.isAnyBelow(request.thread(), size) || file.ask(ShortReads::hasChanges);
     }
 
-    /** False if the read has to wait. The lease is checked under the lock that recalls need. */
+    /** False if the read has to wait. */
     private boolean respond(int count, BooleanSupplier isLeased) {
-      Verdict verdict =
-          file.ask(reads -> reads.decide(read, count, isLeased.getAsBoolean(), CachedFile.now()));
-      return carryOut(new Decision(verdict, count));
+      return carryOut(new Decision(decide(count, isLeased), count));
+    }
+
+    /** The lease is checked under the lock that recalls need. */
+    private Verdict decide(int count, BooleanSupplier isLeased) {
+      return file.ask(
+          reads -> reads.decide(read, count, isLeased.getAsBoolean(), CachedFile.now()));
     }
 
     private boolean carryOut(Decision decision) {
@@ -268,7 +352,7 @@ final class PageReads {
     }
 
     /** After the response: the turn lasts while its caller waits for a processor. */
-    void keepTurn() {
+    private void keepTurn() {
       if (!hasLowered) {
         return;
       }

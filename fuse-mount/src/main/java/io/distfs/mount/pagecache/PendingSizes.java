@@ -78,17 +78,15 @@ final class PendingSizes {
     }
   }
 
-  /** Runs a read, which has pages locked until its response. */
-  void whileReading(Runnable read) {
+  /** A read has pages locked until its response. Returns what ends it. */
+  Runnable beginRead() {
     Read own = new Read(new CompletableFuture<>());
     reads.add(own);
-    try {
-      read.run();
-    } finally {
+    return () -> {
       readEndNanos = CachedFile.now();
       reads.remove(own);
       own.end.complete(null);
-    }
+    };
   }
 
   /** Waits until this thread may receive this size. */

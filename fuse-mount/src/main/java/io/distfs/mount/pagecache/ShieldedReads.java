@@ -40,16 +40,14 @@ final class ShieldedReads {
     boolean hasServed;
   }
 
-  /** Runs a read of the page at this offset, with its response. */
-  void run(long offset, Runnable read) {
+  /** A read of the page at this offset has begun. Returns what ends it, after its response. */
+  Runnable begin(long offset) {
     Read page = new Read(offset, new CompletableFuture<>());
     reads.add(page);
-    try {
-      read.run();
-    } finally {
+    return () -> {
       reads.remove(page);
       page.over.complete(null);
-    }
+    };
   }
 
   boolean isEmpty() {

@@ -1,8 +1,8 @@
 package io.distfs.mount.pagecache;
 
+import io.distfs.client.file.PendingRead;
 import io.distfs.client.vfs.Vfs;
 import io.distfs.client.vfs.Vfs.OpenFile;
-import java.nio.ByteBuffer;
 
 /**
  * Reads of files that are open past the kernel's page cache. Of others the kernel asks for the
@@ -12,15 +12,19 @@ import java.nio.ByteBuffer;
 final class UncachedReads {
   private UncachedReads() {}
 
-  /** As {@link Vfs#read}; what comes short is read again if the file is longer than was known. */
-  static int read(Vfs vfs, OpenFile file, long offset, ByteBuffer destination) {
-    int begin = destination.position();
-    int wanted = destination.remaining();
-    int count = vfs.read(file, offset, destination);
-    if (count == wanted || vfs.getAttributes(file.inode()).size() <= offset + count) {
-      return count;
-    }
-    destination.position(begin);
-    return vfs.read(file, offset, destination);
+  /** Responds unless it throws. What comes short is read again if the file has grown. */
+  static void read(Vfs vfs, IoRequest request) {
+    OpenFile file = request.file();
+    long offset = request.offset();
+    PendingRead read = vfs.beginRead(file, offset, request.buffer().duplicate());
+    Runnable respond =
+        () -> {
+          int count = read.await();
+          if (count < request.length() && vfs.getAttributes(file.inode()).size() > offset + count) {
+            count = vfs.read(file, offset, request.buffer().duplicate());
+          }
+          boolean _ = request.response().transferred(count);
+        };
+    request.whenRead(read, () -> respond, respond);
   }
 }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.distfs.client.call.Waiting;
 import io.distfs.mount.adapter.KilledCallers;
 import io.distfs.mount.adapter.NodeIds;
+import io.distfs.mount.pagecache.IoRequest;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.libc.DescriptorSocket;
 import java.nio.ByteBuffer;
@@ -52,6 +53,54 @@ class WorkersTest {
 
       assertThat(workers.awaitEnd(Duration.ofSeconds(20))).isTrue();
       assertThat(second).isCompletedWithValue(true);
+    }
+  }
+
+  @Test
+  void oneWorkerDefersReadsUpToALimitAndTheEndAwaitsThem() throws InterruptedException {
+    Queue<Runnable> arrivals = new ConcurrentLinkedQueue<>();
+    Queue<Long> finished = new ConcurrentLinkedQueue<>();
+    CompletableFuture<Long> kept = new CompletableFuture<>();
+    Workers.Dispatch dispatch =
+        exchange -> {
+          IoRequest.Deferral deferral = exchange.defer();
+          if (deferral == null) {
+            kept.complete(exchange.unique());
+          } else {
+            boolean mayBlock = exchange.unique() % 2 == 0;
+            arrivals.add(() -> deferral.finish(() -> finished.add(exchange.unique()), mayBlock));
+          }
+        };
+    DescriptorSocket.Pair pair = DescriptorSocket.pair(DescriptorSocket.Type.PACKETS);
+    try (DescriptorSocket device = pair.ours();
+        KilledCallers killed = new KilledCallers((_, _) -> {})) {
+      Workers workers =
+          new Workers(
+              new Device(device.descriptor()),
+              new NodeIds(InodeId.ROOT),
+              dispatch,
+              killed,
+              new Workers.Counts(1, 1));
+      workers.start();
+      workers.gate().open();
+      try (DescriptorSocket kernel = pair.theirs()) {
+        for (long unique = 1; unique <= DeferredRequests.REQUESTS_MAX + 1; unique++) {
+          ByteBuffer bytes =
+              ByteBuffer.wrap(request(Opcodes.GETATTR)).order(ByteOrder.nativeOrder());
+          kernel.send(bytes.putLong(8, unique).array(), List.of());
+        }
+      }
+
+      assertThat(kept.orTimeout(20, TimeUnit.SECONDS).join())
+          .isEqualTo(DeferredRequests.REQUESTS_MAX + 1);
+      workers.gate().shut();
+      assertThat(workers.drain()).isFalse();
+      workers.gate().open();
+      assertThat(workers.awaitEnd(Duration.ofMillis(50))).isFalse();
+      arrivals.forEach(Runnable::run);
+
+      assertThat(workers.awaitEnd(Duration.ofSeconds(20))).isTrue();
+      assertThat(finished).doesNotHaveDuplicates().hasSize(DeferredRequests.REQUESTS_MAX);
     }
   }
 

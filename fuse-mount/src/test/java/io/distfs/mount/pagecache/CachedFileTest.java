@@ -33,7 +33,9 @@ class CachedFileTest {
     inspections.add(() -> new Progress(State.RUNNABLE, 10_000));
     inspections.add(() -> new Progress(State.RUNNABLE, 5_000_000));
 
-    file.pending.whileReading(() -> assertThat(file.toldTo(2, 300)).isTrue());
+    Runnable endRead = file.pending.beginRead();
+    assertThat(file.toldTo(2, 300)).isTrue();
+    endRead.run();
 
     assertThat(inspections).isEmpty();
   }

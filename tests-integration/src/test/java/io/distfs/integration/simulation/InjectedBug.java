@@ -67,7 +67,7 @@ record InjectedBug(String name, List<SourceEdit> edits, Supplier<ServerParts> pa
         inSource(
             "A_WRITE_ZEROES_THE_BYTES_OF_ANOTHER_MOUNT",
             List.of(
-                inPageCache("PageReads", "!file.hasWriters()", "true"),
+                inPageCache("PageReads", "file.hasWriters()", "false"),
                 inPageCache("CachedPages", "exposed.add(Math.max(offset, sizeMin), end);", ""))),
         inSource(
             "AN_OVERTAKEN_READ_IS_PADDED_WITH_ZEROS",

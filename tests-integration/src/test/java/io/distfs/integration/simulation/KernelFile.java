@@ -13,6 +13,8 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.FileLock;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.runtime.Scheduler;
+import io.distfs.shared.runtime.ThreadKind;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,11 +89,29 @@ final class KernelFile {
                       new IoRequest.Response(
                           response::complete,
                           error,
-                          () -> new MappedIo.Request(0, thread, file, offset, later))));
+                          () -> new MappedIo.Request(0, thread, file, offset, later),
+                          () -> (rest, mayBlock) -> resume(rest, mayBlock, response))));
             });
     inFlight.removeIf(CompletableFuture::isDone);
     inFlight.add(sent);
     return sent;
+  }
+
+  /** As the direct adapter finishes a deferred read. */
+  private static void resume(Runnable rest, boolean mayBlock, CompletableFuture<Integer> response) {
+    Runnable guarded =
+        () -> {
+          try {
+            rest.run();
+          } catch (FsException e) {
+            response.completeExceptionally(e);
+          }
+        };
+    if (mayBlock) {
+      Thread _ = Scheduler.current().start(ThreadKind.PLATFORM, "fuse", guarded);
+    } else {
+      guarded.run();
+    }
   }
 
   private record Detached(
