@@ -33,8 +33,8 @@ final class BlockTransfer {
 
   private final Queue<List<SpanPlanner.Range>> together = new ArrayDeque<>();
 
-  /** How much of the deadline failed attempts have used up. */
-  private Duration lost;
+  /** How long it may go without progress. Given once, because finding that out may block. */
+  private Duration patience;
 
   private long progressNanos = Scheduler.current().nanos();
   private @Nullable Fetch inFlight;
@@ -47,11 +47,12 @@ final class BlockTransfer {
     }
   }
 
-  BlockTransfer(CachedBlocks cached, List<Target> targets, boolean isSequential, Duration lost) {
+  BlockTransfer(
+      CachedBlocks cached, List<Target> targets, boolean isSequential, Duration patience) {
     this.cached = cached;
     this.targets = new ArrayDeque<>(targets);
     this.isSequential = isSequential;
-    this.lost = lost;
+    this.patience = patience;
     List<Target> missing =
         targets.size() > 1 ? targets.stream().filter(this::isSmallMiss).toList() : List.of();
     if (missing.size() > 1) {
@@ -120,7 +121,7 @@ final class BlockTransfer {
     int spanEnd = (at / CachedBlocks.SPAN_BYTES + 1) * CachedBlocks.SPAN_BYTES;
     int end = Math.min(spanEnd, isSequential ? target.usefulEnd() : wanted.end());
     CompletableFuture<BlockRange> response =
-        cached.fetch(new BlockSlice(wanted.block(), at, end - at), lost.plus(sinceProgress()));
+        cached.fetch(new BlockSlice(wanted.block(), at, end - at), patience.minus(sinceProgress()));
     return Fetch.of(
         response,
         () -> {
@@ -138,14 +139,14 @@ final class BlockTransfer {
   private Fetch fetchTogether() {
     CallTrace.expect(WaitReason.BLOCK_READ);
     SpanAhead span = new SpanAhead(together.remove());
-    CompletableFuture<Boolean> isComplete = cached.fetch(span, lost);
+    CompletableFuture<Boolean> isComplete = cached.fetch(span, patience);
     return Fetch.of(
         isComplete,
         () -> {
           span.parts().forEach(this::distribute);
           if (!Waiting.onTransfer(isComplete)) {
             together.clear();
-            lost = lost.plus(sinceProgress());
+            patience = patience.minus(sinceProgress());
           }
           progressNanos = Scheduler.current().nanos();
         });

@@ -48,7 +48,6 @@ public final class CachedBlocks implements AutoCloseable {
   private final BlockClient client;
   private final BlockCache cache;
 
-  private final Supplier<Duration> patience;
   private final ReadBudget fromServers;
 
   /** Apart, so that an unreachable object store holds up no other reads. */
@@ -59,15 +58,10 @@ public final class CachedBlocks implements AutoCloseable {
           new PrefetchLimit(
               SPANS_AHEAD_MAX, (int) (Hardware.sizes().prefetchBytesMax() / SPAN_BYTES)));
 
-  /**
-   * @param patience how long whoever reads may wait now
-   */
-  public CachedBlocks(
-      BlockClient client, BlockCache cache, Executor background, Supplier<Duration> patience) {
+  public CachedBlocks(BlockClient client, BlockCache cache, Executor background) {
     this.client = client;
     this.cache = cache;
 
-    this.patience = patience;
     this.fromServers = new ReadBudget(() -> Scheduler.current().nanos(), background);
     this.fromStores = new ReadBudget(() -> Scheduler.current().nanos(), background);
   }
@@ -102,22 +96,22 @@ public final class CachedBlocks implements AutoCloseable {
   /**
    * Fetches a range that a reader waits for. Fails as {@link BlockClient#read}.
    *
-   * @param spent how much of its deadline the reader has used up
+   * @param left how much of its deadline the reader has left
    */
-  CompletableFuture<BlockRange> fetch(BlockSlice slice, Duration spent) {
+  CompletableFuture<BlockRange> fetch(BlockSlice slice, Duration left) {
     return budget(slice.block())
         .run(
             slice.length(),
-            stalled -> client.read(slice, patienceAfter(spent.plus(stalled))),
+            stalled -> client.read(slice, attemptLimit(left.minus(stalled))),
             _ -> true);
   }
 
   /** Likewise for a span; the result tells whether all its parts have arrived. */
-  CompletableFuture<Boolean> fetch(SpanAhead span, Duration spent) {
+  CompletableFuture<Boolean> fetch(SpanAhead span, Duration left) {
     return budget(span.parts().getFirst().slice().block())
         .run(
             SPAN_BYTES,
-            stalled -> settle(span, patienceAfter(spent.plus(stalled))),
+            stalled -> settle(span, attemptLimit(left.minus(stalled))),
             Boolean::booleanValue);
   }
 
@@ -136,7 +130,7 @@ public final class CachedBlocks implements AutoCloseable {
   }
 
   /** Begins to fetch what is missing of these slices; false if there was no room for all of it. */
-  boolean prefetch(List<BlockSlice> needed) {
+  boolean prefetch(List<BlockSlice> needed, Duration limit) {
     List<BlockSlice> missing = new ArrayList<>();
     for (BlockSlice slice : needed) {
       int from = claimPresent(slice);
@@ -144,29 +138,29 @@ public final class CachedBlocks implements AutoCloseable {
         missing.add(new BlockSlice(slice.block(), from, slice.end() - from));
       }
     }
-    return begin(SpanPlanner.plan(missing));
+    return begin(SpanPlanner.plan(missing), limit);
   }
 
   /**
    * Begins to fetch whole files once half of their bytes are missing, so that they share requests.
    */
-  void prefetchFiles(List<FileMap> files) {
+  void prefetchFiles(List<FileMap> files, Duration limit) {
     List<BlockSlice> all = files.stream().flatMap(SpanPlanner::slices).toList();
     List<BlockSlice> missing =
         all.stream().filter(slice -> isMissing(slice.block().block(), slice.offset())).toList();
     if (2 * missing.stream().mapToLong(BlockSlice::length).sum()
         >= all.stream().mapToLong(BlockSlice::length).sum()) {
-      boolean _ = begin(SpanPlanner.planTogether(missing));
+      boolean _ = begin(SpanPlanner.planTogether(missing), limit);
     }
   }
 
-  private boolean begin(List<List<SpanPlanner.Range>> spans) {
+  private boolean begin(List<List<SpanPlanner.Range>> spans, Duration limit) {
     for (List<SpanPlanner.Range> ranges : spans) {
       SpansAhead.Begun begun = ahead.begin(ranges, Scheduler.current().nanos());
       if (begun == null) {
         return false;
       }
-      fetchAhead(begun.span());
+      fetchAhead(begun.span(), limit);
       SpanAhead displaced = begun.displaced();
       if (displaced != null) {
         displaced.parts().forEach(part -> release(part, displaced.isCacheable()));
@@ -225,10 +219,10 @@ public final class CachedBlocks implements AutoCloseable {
     cache.put(block.block(), block.logicalLength(), range.offset(), range.payload().views());
   }
 
-  private void fetchAhead(SpanAhead span) {
+  private void fetchAhead(SpanAhead span, Duration limit) {
     long began = Scheduler.current().nanos();
     var _ =
-        settle(span, patience.get())
+        settle(span, limit)
             .thenAccept(
                 isComplete -> {
                   if (isComplete) {
@@ -284,9 +278,8 @@ public final class CachedBlocks implements AutoCloseable {
     return copied;
   }
 
-  /** A reader that has waited for a failed prefetch does not wait for a whole deadline again. */
-  private Duration patienceAfter(Duration spent) {
-    Duration left = patience.get().minus(spent);
+  /** A reader whose deadline has passed in a queue or a failed prefetch still gets one attempt. */
+  private static Duration attemptLimit(Duration left) {
     return left.compareTo(PATIENCE_MIN) > 0 ? left : PATIENCE_MIN;
   }
 

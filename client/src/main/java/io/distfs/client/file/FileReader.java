@@ -92,7 +92,11 @@ final class FileReader {
       this.position = destination.position();
       this.wanted = destination.remaining();
       this.sequential = window == null || window.onRead(offset, wanted);
-      this.attempt = beginAttempt();
+      try {
+        this.attempt = beginAttempt();
+      } catch (FsException e) {
+        throw logged(e);
+      }
       if (window != null) {
         prefetchNextFiles(file, window, attempt.length);
       }
@@ -100,16 +104,16 @@ final class FileReader {
 
     private Attempt beginAttempt() {
       ReadPlan plan = awaitPlan();
+      Duration patience = parts.metadata().patience();
       // After an outage a prefetch would only be waited for, with a deadline of its own.
       if (window != null && sequential && end == null && !plan.gaps().isEmpty()) {
-        window.advance(parts, offset, offset + plan.length());
+        window.advance(parts, offset, offset + plan.length(), patience);
       }
-      Duration patience = parts.metadata().patience();
       Deadline own = Deadline.in(parts.clock(), patience);
-      Duration spent = end == null ? Duration.ZERO : patience.minus(end.leftAtMost(patience));
+      Duration left = end == null ? patience : end.leftAtMost(patience);
       try {
         var transfer =
-            new BlockTransfer(parts.cached(), layOut(plan, offset, destination), sequential, spent);
+            new BlockTransfer(parts.cached(), layOut(plan, offset, destination), sequential, left);
         var _ = transfer.poll();
         return new Attempt(plan.length(), transfer, own);
       } catch (FsException e) {
@@ -131,9 +135,8 @@ final class FileReader {
         boolean isPartial = !sequential && file.content().ask(CommittedContent::hasManyPieces);
         fetchMap(parts, file, offset, offset + wanted, isPartial ? PIECES_BYTES : Long.MAX_VALUE);
       }
-      throw logged(
-          new FsException(
-              Errno.EIO, "inode " + file.inode() + " changes faster than its map can be read"));
+      throw new FsException(
+          Errno.EIO, "inode " + file.inode() + " changes faster than its map can be read");
     }
 
     @Override
@@ -148,6 +151,14 @@ final class FileReader {
 
     @Override
     public int await() {
+      try {
+        return awaitAttempts();
+      } catch (FsException e) {
+        throw logged(e);
+      }
+    }
+
+    private int awaitAttempts() {
       while (true) {
         try {
           attempt.transfer.await();
@@ -174,11 +185,10 @@ final class FileReader {
           rounds = 0;
         }
       } else if (retries++ >= retriesAfter(e)) {
-        throw logged(
-            new FsException(
-                e.errno() == Errno.ENOENT || e.errno() == Errno.EAGAIN ? Errno.EIO : e.errno(),
-                "inode " + file.inode() + " at offset " + offset,
-                e));
+        throw new FsException(
+            e.errno() == Errno.ENOENT || e.errno() == Errno.EAGAIN ? Errno.EIO : e.errno(),
+            "inode " + file.inode() + " at offset " + offset,
+            e);
       }
     }
   }
@@ -196,7 +206,9 @@ final class FileReader {
     if (size > InlineSegment.BYTES_MAX
         && size <= VectorRead.BYTES_MAX
         && window.completes(bytesRead, size)) {
-      parts.cached().prefetchFiles(prefetched.mapsAfter(file.inode(), size));
+      parts
+          .cached()
+          .prefetchFiles(prefetched.mapsAfter(file.inode(), size), parts.metadata().patience());
     }
   }
 

@@ -248,7 +248,7 @@ final class PageMerge {
             parts.cached(),
             FileReader.layOut(range, placed, bytes.duplicate()),
             false,
-            Duration.ZERO)
+            parts.metadata().patience())
         .await();
     return bytes;
   }

@@ -91,7 +91,7 @@ final class ReadWindow {
   }
 
   /** Prefetches from a read on, as far as the map is known and buffers are free. Does not wait. */
-  void advance(FileParts parts, long readOffset, long readEnd) {
+  void advance(FileParts parts, long readOffset, long readEnd, Duration patience) {
     long size = file.content().size();
     lock.lock();
     try {
@@ -102,7 +102,7 @@ final class ReadWindow {
       long at = Math.max(plannedEnd, Math.max(readOffset, readEnd - STEP_BYTES));
       while (at < end) {
         long next = at + Math.min(size - at, STEP_BYTES - at % STEP_BYTES);
-        if (!prefetch(parts.cached(), at, next)) {
+        if (!prefetch(parts.cached(), at, next, patience)) {
           break;
         }
         at = next;
@@ -119,7 +119,7 @@ final class ReadWindow {
     Waiting.upTo(mapFetch, Duration.ofMillis(MAP_WAIT_MILLIS_MAX));
   }
 
-  private boolean prefetch(CachedBlocks cached, long from, long to) {
+  private boolean prefetch(CachedBlocks cached, long from, long to, Duration patience) {
     if (!cached.canPrefetch() || !isMapped(from, to)) {
       return false;
     }
@@ -140,7 +140,7 @@ final class ReadWindow {
       }
     }
     cached.announce(large, () -> placed(to, to + ANNOUNCED_BYTES).blocks());
-    return cached.prefetch(slices);
+    return cached.prefetch(slices, patience);
   }
 
   @GuardedBy("lock")

@@ -116,8 +116,7 @@ final class ClientAssembly {
             new BlockClient.Settings(deadline, settings.localReads(), background));
     blocks.batchWhile(behind::isOn);
     CachedBlocks cached =
-        new CachedBlocks(
-            blocks, new BlockCache(settings.blockCacheBytes()), background, metadata::patience);
+        new CachedBlocks(blocks, new BlockCache(settings.blockCacheBytes()), background);
     MetadataCache cache = new MetadataCache(clock, leases);
     Prefetcher prefetcher = new Prefetcher(metadata, cache, clock, leases, background);
     FileServices files =
