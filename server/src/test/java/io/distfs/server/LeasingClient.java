@@ -72,7 +72,7 @@ public final class LeasingClient implements AutoCloseable {
 
   public LeasedKeepAlive.Reply keepAlive() {
     LeasedKeepAlive sign =
-        new LeasedKeepAlive(session, generation, 0, false, KeepAlive.NO_POSITION, false);
+        new LeasedKeepAlive(session, generation, 0, false, KeepAlive.NO_POSITION, false, false);
     LeasedKeepAlive.Reply reply =
         LeaseCodec.KEEP_ALIVE_REPLY.decode(
             client.callLeader(MessageKind.LEASED_KEEP_ALIVE, LeaseCodec.KEEP_ALIVE.encode(sign)));

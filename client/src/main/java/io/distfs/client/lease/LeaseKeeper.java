@@ -21,6 +21,7 @@ import io.distfs.shared.runtime.Scheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -90,6 +91,13 @@ public final class LeaseKeeper {
      */
     default OptionalLong forgetAttributes(InodeId inode) {
       return OptionalLong.empty();
+    }
+
+    /**
+     * Tries to invalidate the entries that {@link #forget} has left; returns where none is left.
+     */
+    default Set<InodeId> forgetEntries(List<InodeId> inodes) {
+      return Set.of();
     }
 
     /**

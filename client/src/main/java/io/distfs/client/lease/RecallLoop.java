@@ -6,11 +6,13 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.AwaitRecall;
+import io.distfs.shared.message.LeasedKeepAlive;
 import io.distfs.shared.message.LeasesEvicted;
 import io.distfs.shared.message.Recalled;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -48,6 +50,14 @@ final class RecallLoop {
 
   /** Questions for recalls to one leader: those that hang at an earlier one do not count. */
   private record Line(HostPort leader, SessionId session, AtomicInteger waits) {}
+
+  /** A recall that has been carried out, and the response to it. */
+  private record Released(AwaitRecall.Recall recall, Recalled.Done done) {
+    Recalled.Done after(int millis) {
+      return new Recalled.Done(
+          done.number(), Math.max(0, done.namedMillis() - millis), done.keepsContent());
+    }
+  }
 
   RecallLoop(LeaseKeeper.Parts parts) {
     this.parts = parts;
@@ -164,7 +174,12 @@ final class RecallLoop {
   private void giveBack(Line on, List<AwaitRecall.Recall> recalls, Runnable commit) {
     try {
       commit.run();
-      answer(on, recalls.stream().map(this::forget).toList());
+      Map<Boolean, List<Released>> byWait =
+          recalls.stream()
+              .map(one -> new Released(one, forget(one)))
+              .collect(Collectors.partitioningBy(this::delaysRemoval));
+      answer(on, byWait.getOrDefault(false, List.of()).stream().map(Released::done).toList());
+      answer(on, forgetEntries(byWait.getOrDefault(true, List.of())));
     } catch (FsException e) {
       LOG.debug("leases not given back, the leader will ask again: {}", e.getMessage());
     } finally {
@@ -172,7 +187,33 @@ final class RecallLoop {
     }
   }
 
+  /** A leader of 0.4.0 gives no reasons, so any of its recalls may be for a removal. */
+  private boolean delaysRemoval(Released released) {
+    return released.done.namedMillis() > 0
+        && (released.recall.losesName()
+            || !parts.writes().hasHint(LeasedKeepAlive.Hint.SAFE_DEFAULTS));
+  }
+
+  /** All in one call, so that the front end can bound its wait for the whole batch. */
+  private List<Recalled.Done> forgetEntries(List<Released> all) {
+    if (all.isEmpty()) {
+      return List.of();
+    }
+    long begun = parts.clock().nanos();
+    Set<InodeId> expired =
+        parts.frontEnd().forgetEntries(all.stream().map(one -> one.recall.inode()).toList());
+    int waitedMillis = (int) ((parts.clock().nanos() - begun) / NANOS_PER_MILLI);
+    return all.stream()
+        .map(
+            one ->
+                one.after(expired.contains(one.recall.inode()) ? Integer.MAX_VALUE : waitedMillis))
+        .toList();
+  }
+
   private void answer(Line on, List<Recalled.Done> done) {
+    if (done.isEmpty()) {
+      return;
+    }
     var _ =
         parts
             .calls()

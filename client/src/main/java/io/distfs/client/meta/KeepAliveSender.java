@@ -82,7 +82,7 @@ public final class KeepAliveSender {
       LeaseCalls through, MetaSession session, HostPort leader, Generation generation, long clean) {
     var message =
         new LeasedKeepAlive(
-            session.id(), generation, clean, true, positions.applyAsLong(session), true);
+            session.id(), generation, clean, true, positions.applyAsLong(session), true, true);
     return track(
         leased,
         session,

@@ -57,6 +57,11 @@ final class FrontEnd implements LeaseKeeper.FrontEnd, MetadataCache.Subscriber {
   }
 
   @Override
+  public Set<InodeId> forgetEntries(List<InodeId> inodes) {
+    return invalidations.entriesRecalled(inodes);
+  }
+
+  @Override
   public void awaitUsers(InodeId inode) {
     invalidations.beforeRecall(inode);
   }

@@ -3,7 +3,9 @@ package io.distfs.client.vfs;
 import io.distfs.shared.Supported;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
+import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /**
  * Hears what a front end must not answer out of caches of its own any more, such as the kernel's
@@ -48,6 +50,16 @@ public interface InvalidationListener {
    */
   default OptionalLong attributesRecalled(InodeId inode) {
     return OptionalLong.empty();
+  }
+
+  /**
+   * Another client waits to unlink or rename these inodes, whose directory entries {@link
+   * #recalled} has just reported as cached. May take a moment to invalidate those entries.
+   *
+   * @return the inodes of which no entry is cached any more
+   */
+  default Set<InodeId> entriesRecalled(List<InodeId> inodes) {
+    return Set.of();
   }
 
   /**

@@ -8,6 +8,7 @@ import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.id.InodeId;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How long the kernel may answer by itself with what it is told: for its time-outs, and under
@@ -89,15 +90,15 @@ public final class Beliefs {
       directories.referenced(node);
     }
     noteSize(thread, attributes);
-    return new Entry(node, 0, attributeNanos(attributes, nanosWithName(attributes, false)));
+    return new Entry(node, 0, attributeNanos(attributes, nanosWithName(attributes, null)));
   }
 
   private Entry entry(long parent, int thread, long node, Attributes attributes) {
+    InodeId directory = directories.ids().inode(parent);
     boolean isNamed =
-        told.isBelieved(attributes.type())
-            && directories.admitsCaching(directories.ids().inode(parent));
+        told.admitsCaching(directory, attributes.type()) && directories.admitsCaching(directory);
     noteSize(thread, attributes);
-    long believed = nanosWithName(attributes, isNamed);
+    long believed = nanosWithName(attributes, isNamed ? directory : null);
     return new Entry(
         node, isNamed ? Math.min(entryNanos, believed) : 0, attributeNanos(attributes, believed));
   }
@@ -117,12 +118,12 @@ public final class Beliefs {
    * For how long attributes that come with a name may be believed, and the name if it may. Whoever
    * gives the lease back meanwhile finds this among what was told, or is noticed here.
    */
-  private long nanosWithName(Attributes attributes, boolean isNamed) {
+  private long nanosWithName(Attributes attributes, @Nullable InodeId parent) {
     long believed = believedNanos(attributes);
     if (believed == 0 || believed == Long.MAX_VALUE) {
       return believed;
     }
-    told.add(attributes.inode(), isNamed);
+    told.add(attributes.inode(), parent);
     return believedNanos(attributes);
   }
 

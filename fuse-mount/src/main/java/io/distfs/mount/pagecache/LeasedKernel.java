@@ -4,8 +4,10 @@ import io.distfs.client.vfs.Vfs;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.InodeId;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import org.slf4j.Logger;
@@ -99,6 +101,12 @@ final class LeasedKernel {
   private long invalidateAttributes(InodeId inode) {
     kernel.drop(inode, false);
     return told.waitNanos(inode);
+  }
+
+  /** As {@link io.distfs.client.vfs.InvalidationListener#entriesRecalled}. */
+  Set<InodeId> entriesRecalled(List<InodeId> inodes) {
+    inodes.forEach(told::suspendParent);
+    return Set.of();
   }
 
   /** Returns whether pages were written back meanwhile. */

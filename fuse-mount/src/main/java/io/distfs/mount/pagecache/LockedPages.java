@@ -5,7 +5,9 @@ import io.distfs.client.vfs.Vfs;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
+import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /**
  * A lock brings what others wrote under it: what the kernel has cached of its file is dropped when
@@ -95,6 +97,11 @@ final class LockedPages implements InvalidationListener {
   @Override
   public OptionalLong attributesRecalled(InodeId inode) {
     return leased.attributesRecalled(inode);
+  }
+
+  @Override
+  public Set<InodeId> entriesRecalled(List<InodeId> inodes) {
+    return leased.entriesRecalled(inodes);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.distfs.mount.pagecache;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.distfs.shared.cache.LruMap;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.runtime.Scheduler;
@@ -8,15 +9,17 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the kernel was just told of inodes under leases, together with names that lead to them.
  * Names that it believes nobody can take back: who removes or replaces what was just used here
- * waits for them. But only once: for a minute after that, names of files are not to be believed.
- * Thread-safe.
+ * waits for them. But only once: for a minute after that, the kernel caches no dentries of files in
+ * that directory. Thread-safe.
  */
 final class ToldNames {
-  private static final long SPARED_NANOS = 60_000_000_000L;
+  private static final long SUSPENDED_NANOS = 60_000_000_000L;
+  private static final int SUSPENDED_MAX = 4096;
 
   private final long believedNanos;
   private final LongSupplier nanoClock;
@@ -26,16 +29,16 @@ final class ToldNames {
   @GuardedBy("lock")
   private final LinkedHashMap<InodeId, Told> told = new LinkedHashMap<>();
 
-  /** Until then names of files are not to be believed. */
+  /** Until when the dentries of each directory's files are not cached. */
   @GuardedBy("lock")
-  private long sparedUntilNanos;
+  private final Map<InodeId, Long> suspended = new LruMap<>(SUSPENDED_MAX, LruMap.Use.ACCESS);
 
   /** Until then the kernel may cache any entry that a predecessor gave it. */
   @GuardedBy("lock")
   private long inheritedUntilNanos;
 
   /** When an inode was told last, and until when a name of it may be believed. */
-  private record Told(long nanos, long namedUntilNanos) {}
+  private record Told(long nanos, long namedUntilNanos, @Nullable InodeId parent) {}
 
   /**
    * None yet.
@@ -45,8 +48,7 @@ final class ToldNames {
   ToldNames(long believedNanos, LongSupplier nanoClock) {
     this.believedNanos = believedNanos;
     this.nanoClock = nanoClock;
-    this.sparedUntilNanos = nanoClock.getAsLong();
-    this.inheritedUntilNanos = sparedUntilNanos;
+    this.inheritedUntilNanos = nanoClock.getAsLong();
   }
 
   /** Takes every entry for cached, for so long. */
@@ -62,15 +64,18 @@ final class ToldNames {
   /**
    * An inode is about to be told.
    *
-   * @param isNamed whether the name that led there may be believed
+   * @param parent of the dentry that the kernel may cache; null if there is none
    */
-  void add(InodeId inode, boolean isNamed) {
+  void add(InodeId inode, @Nullable InodeId parent) {
     lock.lock();
     try {
       long now = nanoClock.getAsLong();
       Told before = told.remove(inode);
-      long known = before == null ? now : before.namedUntilNanos;
-      told.put(inode, new Told(now, isNamed ? now + believedNanos : known));
+      if (parent == null && before != null) {
+        told.put(inode, new Told(now, before.namedUntilNanos, before.parent));
+      } else {
+        told.put(inode, new Told(now, parent == null ? now : now + believedNanos, parent));
+      }
       Map.Entry<InodeId, Told> oldest = told.firstEntry();
       while (oldest != null && now - oldest.getValue().nanos > believedNanos) {
         told.pollFirstEntry();
@@ -99,20 +104,31 @@ final class ToldNames {
       long now = nanoClock.getAsLong();
       Told last = told.get(inode);
       long left = last == null ? 0 : Math.max(0, last.namedUntilNanos - now);
-      if (left > 0) {
-        sparedUntilNanos = now + SPARED_NANOS;
-      }
       return Math.max(left, inheritedUntilNanos - now);
     } finally {
       lock.unlock();
     }
   }
 
-  /** Whether the name of something of that type may be believed now. */
-  boolean isBelieved(FileType type) {
+  /** A removal has to wait for a dentry of this inode. The next in its directory should not. */
+  void suspendParent(InodeId inode) {
     lock.lock();
     try {
-      return type == FileType.DIRECTORY || nanoClock.getAsLong() - sparedUntilNanos >= 0;
+      Told last = told.get(inode);
+      if (last != null && last.parent != null) {
+        suspended.put(last.parent, nanoClock.getAsLong() + SUSPENDED_NANOS);
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Whether the kernel may now cache a dentry of that type in the directory. */
+  boolean admitsCaching(InodeId parent, FileType type) {
+    lock.lock();
+    try {
+      Long until = suspended.get(parent);
+      return type == FileType.DIRECTORY || until == null || nanoClock.getAsLong() - until >= 0;
     } finally {
       lock.unlock();
     }

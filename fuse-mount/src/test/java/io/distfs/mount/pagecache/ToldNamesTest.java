@@ -12,18 +12,19 @@ import org.junit.jupiter.api.Test;
 class ToldNamesTest {
   private static final InodeId ONE = new InodeId(1);
   private static final InodeId OTHER = new InodeId(2);
+  private static final InodeId PARENT = new InodeId(3);
   private final AtomicLong clock = new AtomicLong(-50);
   private final ToldNames names = new ToldNames(100, clock::get);
 
   @Test
   void aNameIsBelievedFromWhenItWasToldLast() {
     assertThat(names.waitNanos(ONE)).isZero();
-    names.add(ONE, true);
+    names.add(ONE, PARENT);
     clock.addAndGet(70);
     assertThat(names.waitNanos(ONE)).isEqualTo(30);
-    names.add(ONE, true);
+    names.add(ONE, PARENT);
     clock.addAndGet(70);
-    names.add(OTHER, true);
+    names.add(OTHER, PARENT);
     assertThat(names.waitNanos(ONE)).isEqualTo(30);
     clock.addAndGet(31);
     assertThat(names.waitNanos(ONE)).isZero();
@@ -32,9 +33,9 @@ class ToldNamesTest {
 
   @Test
   void whatIsToldWithoutANameMayBeOnItsWayAllTheSame() {
-    names.add(ONE, true);
+    names.add(ONE, PARENT);
     clock.addAndGet(70);
-    names.add(ONE, false);
+    names.add(ONE, null);
     assertThat(names.waitNanos(ONE)).isEqualTo(30);
     clock.addAndGet(70);
     assertThat(names.waitNanos(ONE)).isZero();
@@ -44,13 +45,17 @@ class ToldNamesTest {
   }
 
   @Test
-  void whoHasWaitedOnceDoesNotWaitAgain() {
-    assertThat(names.isBelieved(FileType.REGULAR)).isTrue();
-    names.add(ONE, true);
+  void onlyARemovalSuspendsCachingAndOnlyForFilesOfItsDirectory() {
+    names.add(ONE, PARENT);
     assertThat(names.waitNanos(ONE)).isPositive();
-    assertThat(names.isBelieved(FileType.REGULAR)).isFalse();
-    assertThat(names.isBelieved(FileType.DIRECTORY)).isTrue();
+    assertThat(names.admitsCaching(PARENT, FileType.REGULAR)).isTrue();
+
+    names.suspendParent(ONE);
+
+    assertThat(names.admitsCaching(PARENT, FileType.REGULAR)).isFalse();
+    assertThat(names.admitsCaching(PARENT, FileType.DIRECTORY)).isTrue();
+    assertThat(names.admitsCaching(OTHER, FileType.REGULAR)).isTrue();
     clock.addAndGet(TimeUnit.MINUTES.toNanos(1));
-    assertThat(names.isBelieved(FileType.REGULAR)).isTrue();
+    assertThat(names.admitsCaching(PARENT, FileType.REGULAR)).isTrue();
   }
 }

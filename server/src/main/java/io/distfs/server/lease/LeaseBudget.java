@@ -4,6 +4,7 @@ import io.distfs.server.lease.LeaseHolders.Holder;
 import io.distfs.server.lease.LeaseHolders.Usage;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
+import io.distfs.shared.message.AwaitLease.Wanted;
 import io.distfs.shared.message.AwaitRecall;
 import java.util.Comparator;
 import java.util.List;
@@ -99,7 +100,8 @@ final class LeaseBudget {
       return false;
     }
     long before = outbox.count();
-    readers.forEach(reader -> outbox.recallForChange(reader, inode, false, nowNanos));
+    readers.forEach(
+        reader -> outbox.recallForChange(reader, new Wanted(inode, false), false, nowNanos));
     openRecalls += outbox.count() - before;
     return true;
   }

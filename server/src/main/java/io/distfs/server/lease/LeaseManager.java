@@ -29,6 +29,7 @@ import io.distfs.shared.route.Call;
 import io.distfs.shared.transport.Responder;
 import io.distfs.shared.wire.CommandCodec;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -188,8 +189,11 @@ public final class LeaseManager implements SystemCommands.Gate {
     return leases.with(
         term -> {
           term.clean(id, request.clean());
-          return term.sessions.keepAlive(
-              id, request.generation(), isReadOnly, nanoClock.getAsLong());
+          Generation current =
+              term.sessions.keepAlive(id, request.generation(), isReadOnly, nanoClock.getAsLong());
+          Objects.requireNonNull(term.sessions.get(id)).takesRecallReasons =
+              request.takesRecallReasons();
+          return current;
         });
   }
 

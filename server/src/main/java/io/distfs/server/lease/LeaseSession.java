@@ -14,6 +14,9 @@ final class LeaseSession {
 
   long keepAliveNanos;
 
+  /** As of its last keep-alive: a take-over can replace the mount's version in both directions. */
+  boolean takesRecallReasons;
+
   /** Its read leases have expired, and no keep-alive has come since. */
   boolean isExpired;
 

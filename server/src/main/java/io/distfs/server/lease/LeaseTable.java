@@ -201,7 +201,7 @@ final class LeaseTable {
       boolean changesContent = change.contents().contains(inode);
       for (SessionId reader : readers(by, inode, changesContent)) {
         contention.noteWait(by, reader, nowNanos);
-        outbox.recallForChange(reader, inode, changesContent, nowNanos);
+        outbox.recallForChange(reader, one, changesContent, nowNanos);
       }
       SessionId writer = writers.other(by, inode);
       if (writer != null) {
@@ -210,8 +210,20 @@ final class LeaseTable {
           contention.contend(writer);
         }
         contention.noteWait(by, writer, nowNanos);
-        outbox.recallForChange(writer, inode, changesContent, nowNanos);
+        outbox.recallForChange(writer, one, changesContent, nowNanos);
       }
+      if (one.losesName()) {
+        dentries.unrecalled(by, inode, nowNanos).forEach(id -> recallDentries(id, one, nowNanos));
+      }
+    }
+  }
+
+  /** Asks a session for the dentries that have outlasted its lease. A content lease may stay. */
+  private void recallDentries(SessionId id, Wanted removed, long nowNanos) {
+    LeaseSession session = sessions.live(id);
+    if (session != null && !session.recalls.isOpen(removed.inode())) {
+      boolean hasContent = holders.has(removed.inode(), session.contentLeases);
+      outbox.recallForChange(id, removed, !hasContent, nowNanos);
     }
   }
 
@@ -221,7 +233,7 @@ final class LeaseTable {
     leased.removeIf(
         inode -> {
           List<SessionId> readers = readers(writer, inode, true);
-          readers.forEach(reader -> outbox.recallForChange(reader, inode, true, nowNanos));
+          readers.forEach(reader -> outbox.recall(reader, inode, AwaitRecall.Kind.DROP, nowNanos));
           return readers.isEmpty() && dentries.leftNanos(writer, inode, nowNanos) == 0;
         });
     return leased.isEmpty() && !sessions.hasUnconfirmedBesides(writer);
@@ -284,12 +296,12 @@ final class LeaseTable {
     if (response.keepsContent() && recall.kind() == AwaitRecall.Kind.DROP_ATTRIBUTES) {
       holders.add(recall.inode(), session.contentLeases);
     }
-    if (response.namedMillis() > 0) {
+    if (response.namedMillis() > 0 || recall.losesName()) {
       long millis =
           session.isReadOnly
               ? Math.min(response.namedMillis(), READ_ONLY_DENTRY_MILLIS_MAX)
               : response.namedMillis();
-      dentries.add(session.id, recall.inode(), nowNanos + millis * NANOS_PER_MILLI);
+      dentries.reported(session.id, recall, nowNanos + millis * NANOS_PER_MILLI);
     }
   }
 

@@ -2,6 +2,7 @@ package io.distfs.server.lease;
 
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
+import io.distfs.shared.message.AwaitLease.Wanted;
 import io.distfs.shared.message.AwaitRecall;
 import io.distfs.shared.message.AwaitRecall.Recall;
 import java.util.LinkedHashSet;
@@ -20,18 +21,23 @@ final class RecallOutbox {
 
   /** Skips a session that is not live: the request that waits for it repeats this call. */
   void recall(SessionId id, InodeId inode, AwaitRecall.Kind kind, long nowNanos) {
+    recall(id, new Wanted(inode, false), kind, nowNanos);
+  }
+
+  private void recall(SessionId id, Wanted wanted, AwaitRecall.Kind kind, long nowNanos) {
     LeaseSession session = sessions.live(id);
-    if (session != null && !session.recalls.covers(inode, kind)) {
-      session.recalls.open(new Recall(nextNumber(), inode, kind), nowNanos);
+    if (session != null && !session.recalls.covers(wanted.inode(), kind)) {
+      session.recalls.open(
+          new Recall(nextNumber(), wanted.inode(), kind, wanted.losesName()), nowNanos);
       due.add(id);
     }
   }
 
   /** Recalls as little as a change needs. */
-  void recallForChange(SessionId id, InodeId inode, boolean changesContent, long nowNanos) {
+  void recallForChange(SessionId id, Wanted wanted, boolean changesContent, long nowNanos) {
     AwaitRecall.Kind kind =
         changesContent ? AwaitRecall.Kind.DROP : AwaitRecall.Kind.DROP_ATTRIBUTES;
-    recall(id, inode, kind, nowNanos);
+    recall(id, wanted, kind, nowNanos);
   }
 
   /** The term in the high bits keeps the numbers of different leaders apart. */
@@ -76,6 +82,8 @@ final class RecallOutbox {
     if (session == null || !session.recalls.hasUnsent()) {
       due.remove(id);
     }
-    return sent;
+    return session == null || session.takesRecallReasons
+        ? sent
+        : sent.stream().map(one -> new Recall(one.number(), one.inode(), one.kind())).toList();
   }
 }

@@ -63,7 +63,7 @@ public final class SimulatedSession {
 
   public LeasedKeepAlive.Reply keepAlive() {
     return keepAlive(
-        new LeasedKeepAlive(id, Generation.NONE, 0, false, KeepAlive.NO_POSITION, false));
+        new LeasedKeepAlive(id, Generation.NONE, 0, false, KeepAlive.NO_POSITION, false, false));
   }
 
   public LeasedKeepAlive.Reply keepAlive(LeasedKeepAlive request) {

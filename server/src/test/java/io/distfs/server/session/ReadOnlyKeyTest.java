@@ -133,7 +133,8 @@ final class ReadOnlyKeyTest {
     pass(
         EVICTED_SECONDS,
         () ->
-            reader.keepAlive(new LeasedKeepAlive(reader.id, Generation.NONE, 0, false, 1, false)));
+            reader.keepAlive(
+                new LeasedKeepAlive(reader.id, Generation.NONE, 0, false, 1, false, false)));
 
     assertThat(leader.facts().hasSession(reader.id)).isTrue();
     assertThat(leader.facts().inodes()).isEqualTo(1);

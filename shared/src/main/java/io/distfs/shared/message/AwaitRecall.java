@@ -33,8 +33,15 @@ public record AwaitRecall(SessionId session) {
    * One lease.
    *
    * @param number by which it is answered; no other recall has it, of no leader
+   * @param losesName whether an unlink or rename waits for the session's dentries of the inode. The
+   *     session may have released the lease already
    */
-  public record Recall(long number, InodeId inode, Kind kind) {}
+  public record Recall(long number, InodeId inode, Kind kind, boolean losesName) {
+    /** For any other change. */
+    public Recall(long number, InodeId inode, Kind kind) {
+      this(number, inode, kind, false);
+    }
+  }
 
   /** How much is to be given back. Up to {@link #DROP}, each kind includes those before it. */
   public enum Kind {

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param takesContentLeases a mount of 0.4.0 sets it only after a reply has offered them
  * @param orphanPosition as in {@link KeepAlive}
  * @param deliversLate the mount supports {@link Mutation.LateDelivery}
+ * @param takesRecallReasons the mount can decode {@link AwaitRecall.Recall#losesName}
  */
 public record LeasedKeepAlive(
     SessionId session,
@@ -22,7 +23,8 @@ public record LeasedKeepAlive(
     long clean,
     boolean takesContentLeases,
     long orphanPosition,
-    boolean deliversLate) {
+    boolean deliversLate,
+    boolean takesRecallReasons) {
 
   /** What a client adapts its changes to. */
   public enum Hint {

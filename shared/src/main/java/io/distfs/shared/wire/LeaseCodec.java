@@ -64,7 +64,8 @@ public final class LeaseCodec {
                 clean,
                 fields.marker(CONTENT_LEASES, LeasedKeepAlive::takesContentLeases),
                 KeepAliveCodec.position(fields, LeasedKeepAlive::orphanPosition),
-                fields.marker(7, LeasedKeepAlive::deliversLate)));
+                fields.marker(7, LeasedKeepAlive::deliversLate),
+                fields.marker(8, LeasedKeepAlive::takesRecallReasons)));
   }
 
   private static Reply keepAliveReply(FieldIo<Reply> io) {

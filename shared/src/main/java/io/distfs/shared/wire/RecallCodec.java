@@ -46,9 +46,26 @@ public final class RecallCodec {
 
   private RecallCodec() {}
 
+  /** The flags follow the list, and only if one of them is set. */
   private static Reply recalls(FieldIo<Reply> io) {
-    return new Reply(
-        io.field(list16("recalls", AwaitRecall.RECALLS_MAX, RecallCodec::recall), Reply::recalls));
+    List<Recall> all =
+        io.field(list16("recalls", AwaitRecall.RECALLS_MAX, RecallCodec::recall), Reply::recalls);
+    if (io.hasMore(reply -> losesName(reply.recalls()))) {
+      all = io.extendEach(all, RecallCodec::withNameFlag);
+      if (!losesName(all)) {
+        io.rejectIfReading("recalls for a removal: want 1 or more, have 0");
+      }
+    }
+    return new Reply(all);
+  }
+
+  private static boolean losesName(List<Recall> all) {
+    return all.stream().anyMatch(Recall::losesName);
+  }
+
+  private static Recall withNameFlag(FieldIo<Recall> io, Recall recall) {
+    return new Recall(
+        recall.number(), recall.inode(), recall.kind(), io.flag("loses a name", Recall::losesName));
   }
 
   private static Recall recall(FieldIo<Recall> io) {

@@ -41,7 +41,8 @@ final class LeaseSamples {
     return List.of(
         new Sample<>(
             "lease/keep-alive",
-            new LeasedKeepAlive(SESSION, GENERATION, 77, false, KeepAlive.NO_POSITION, false),
+            new LeasedKeepAlive(
+                SESSION, GENERATION, 77, false, KeepAlive.NO_POSITION, false, false),
             LeaseCodec.KEEP_ALIVE),
         new Sample<>(
             "lease/keep-alive-reply", reply(true, null, false, false), LeaseCodec.KEEP_ALIVE_REPLY),
@@ -51,11 +52,11 @@ final class LeaseSamples {
             LeaseCodec.KEEP_ALIVE_REPLY),
         new Sample<>(
             "lease/keep-alive-with-position",
-            new LeasedKeepAlive(SESSION, GENERATION, 77, false, 14, false),
+            new LeasedKeepAlive(SESSION, GENERATION, 77, false, 14, false, false),
             LeaseCodec.KEEP_ALIVE),
         new Sample<>(
             "lease/keep-alive-with-late-delivery",
-            new LeasedKeepAlive(SESSION, GENERATION, 77, false, KeepAlive.NO_POSITION, true),
+            new LeasedKeepAlive(SESSION, GENERATION, 77, false, KeepAlive.NO_POSITION, true, false),
             LeaseCodec.KEEP_ALIVE),
         new Sample<>(
             "lease/keep-alive-reply-with-orphans",
@@ -119,7 +120,7 @@ final class LeaseSamples {
             LeaseCodec.KEEP_ALIVE_REPLY),
         new Sample<>(
             "lease/keep-alive-taking-content-leases",
-            new LeasedKeepAlive(SESSION, GENERATION, 77, true, KeepAlive.NO_POSITION, false),
+            new LeasedKeepAlive(SESSION, GENERATION, 77, true, KeepAlive.NO_POSITION, false, false),
             LeaseCodec.KEEP_ALIVE),
         new Sample<>(
             "lease/recall-of-attributes",
@@ -127,6 +128,17 @@ final class LeaseSamples {
                 List.of(
                     new AwaitRecall.Recall(
                         0x7_0000_0001L, FILE_ID, AwaitRecall.Kind.DROP_ATTRIBUTES))),
+            RecallCodec.RECALLS),
+        new Sample<>(
+            "lease/keep-alive-taking-recall-reasons",
+            new LeasedKeepAlive(SESSION, GENERATION, 77, false, KeepAlive.NO_POSITION, false, true),
+            LeaseCodec.KEEP_ALIVE),
+        new Sample<>(
+            "lease/recall-for-a-removal",
+            new AwaitRecall.Reply(
+                List.of(
+                    new AwaitRecall.Recall(0x7_0000_0001L, FILE_ID, AwaitRecall.Kind.DROP, true),
+                    new AwaitRecall.Recall(0x7_0000_0002L, DIRECTORY_ID, AwaitRecall.Kind.DROP))),
             RecallCodec.RECALLS),
         new Sample<>(
             "lease/recalled-keeping-content",

@@ -166,7 +166,7 @@ public final class ReadOnlyClient {
             MessageKind.LEASED_KEEP_ALIVE,
             LeaseCodec.KEEP_ALIVE.encode(
                 new LeasedKeepAlive(
-                    other, Generation.NONE, 0, false, KeepAlive.NO_POSITION, false)),
+                    other, Generation.NONE, 0, false, KeepAlive.NO_POSITION, false, false)),
             MessageKind.LEASED_QUERY,
             LeaseCodec.QUERY.encode(
                 new LeasedQuery(other, Generation.NONE, new Query.StatFilesystem())),

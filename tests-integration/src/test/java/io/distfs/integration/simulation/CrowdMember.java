@@ -87,7 +87,8 @@ final class CrowdMember {
               sent.clean(),
               sent.takesContentLeases(),
               KeepAlive.NO_POSITION,
-              false));
+              false,
+              sent.takesRecallReasons()));
     }
     return kind == MessageKind.KEEP_ALIVE
         ? KeepAliveCodec.REQUEST.encode(
