@@ -8,6 +8,7 @@ import io.distfs.shared.cluster.HostPort;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -205,111 +206,37 @@ public record ClientSettings(
 
   /** The same with another idea of times of access. */
   public ClientSettings withAccessTimes(AccessTimePolicy policy) {
-    return new ClientSettings(
-        servers,
-        name,
-        operationDeadline,
-        cacheTimeout,
-        blockCacheBytes,
-        writeBufferBytes,
-        readaheadBytesMax,
-        writebackAge,
-        policy,
-        localReads,
-        serverUser,
-        machine,
-        writeBehind,
-        rescueDirectories,
-        soft,
-        writeBehindUntilClose);
+    return with(draft -> draft.accessTimes = policy);
   }
 
   /** The same, for servers on other machines too. */
   public ClientSettings withMachine(@Nullable Machine known) {
-    return new ClientSettings(
-        servers,
-        name,
-        operationDeadline,
-        cacheTimeout,
-        blockCacheBytes,
-        writeBufferBytes,
-        readaheadBytesMax,
-        writebackAge,
-        accessTimes,
-        localReads,
-        serverUser,
-        known,
-        writeBehind,
-        rescueDirectories,
-        soft,
-        writeBehindUntilClose);
+    return with(draft -> draft.machine = known);
   }
 
   /** The same, where small changes wait for the servers or do not. */
   public ClientSettings withWriteBehind(boolean behind) {
-    return new ClientSettings(
-        servers,
-        name,
-        operationDeadline,
-        cacheTimeout,
-        blockCacheBytes,
-        writeBufferBytes,
-        readaheadBytesMax,
-        writebackAge,
-        accessTimes,
-        localReads,
-        serverUser,
-        machine,
-        behind,
-        rescueDirectories,
-        soft,
-        writeBehindUntilClose);
+    return with(draft -> draft.writeBehind = behind);
   }
 
   /** The same with other rescue directories. */
   public ClientSettings withRescueDirectories(List<Path> directories) {
-    return new ClientSettings(
-        servers,
-        name,
-        operationDeadline,
-        cacheTimeout,
-        blockCacheBytes,
-        writeBufferBytes,
-        readaheadBytesMax,
-        writebackAge,
-        accessTimes,
-        localReads,
-        serverUser,
-        machine,
-        writeBehind,
-        directories,
-        soft,
-        writeBehindUntilClose);
+    return with(draft -> draft.rescueDirectories = directories);
   }
 
   /** The same, where changes that were sent time out or do not. */
   public ClientSettings withSoft(boolean timesOut) {
-    return new ClientSettings(
-        servers,
-        name,
-        operationDeadline,
-        cacheTimeout,
-        blockCacheBytes,
-        writeBufferBytes,
-        readaheadBytesMax,
-        writebackAge,
-        accessTimes,
-        localReads,
-        serverUser,
-        machine,
-        writeBehind,
-        rescueDirectories,
-        timesOut,
-        writeBehindUntilClose);
+    return with(draft -> draft.soft = timesOut);
   }
 
   /** The same, where an open for writing leaves its commit to the close or does not. */
   public ClientSettings withWriteBehindUntilClose(boolean untilClose) {
+    return with(draft -> draft.writeBehindUntilClose = untilClose);
+  }
+
+  private ClientSettings with(Consumer<Draft> change) {
+    Draft draft = new Draft();
+    change.accept(draft);
     return new ClientSettings(
         servers,
         name,
@@ -319,13 +246,23 @@ public record ClientSettings(
         writeBufferBytes,
         readaheadBytesMax,
         writebackAge,
-        accessTimes,
+        draft.accessTimes,
         localReads,
         serverUser,
-        machine,
-        writeBehind,
-        rescueDirectories,
-        soft,
-        untilClose);
+        draft.machine,
+        draft.writeBehind,
+        draft.rescueDirectories,
+        draft.soft,
+        draft.writeBehindUntilClose);
+  }
+
+  /** A mutable copy of the components that have a {@code with} method. */
+  private final class Draft {
+    AccessTimePolicy accessTimes = accessTimes();
+    @Nullable Machine machine = machine();
+    boolean writeBehind = writeBehind();
+    List<Path> rescueDirectories = rescueDirectories();
+    boolean soft = soft();
+    boolean writeBehindUntilClose = writeBehindUntilClose();
   }
 }
