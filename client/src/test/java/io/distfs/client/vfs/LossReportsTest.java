@@ -9,9 +9,7 @@ import io.distfs.client.clock.ClientClock;
 import io.distfs.client.clock.Deadline;
 import io.distfs.client.fake.FakeCluster;
 import io.distfs.client.fake.HurriedClock;
-import io.distfs.client.journal.InheritedState;
 import io.distfs.client.journal.StateRecord;
-import io.distfs.client.meta.MetadataClient;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.ByteString;
@@ -22,15 +20,11 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.BlockPiece;
 import io.distfs.shared.message.Mutation;
-import io.distfs.shared.transport.Identity;
-import io.distfs.shared.transport.NettyRpcClient;
-import io.distfs.shared.transport.ServerTrust;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -64,10 +58,6 @@ class LossReportsTest {
   private static final Duration LIMIT = Duration.ofMinutes(1);
   private static final long PLENTY_BYTES = 1L << 40;
 
-  /** Never connected: a resumable client needs one for its probe. */
-  private static final NettyRpcClient RPC =
-      new NettyRpcClient(Identity.client(), ServerTrust.own());
-
   enum Loss {
     NONE,
     REFUSED_WHILE_OPEN,
@@ -92,10 +82,8 @@ class LossReportsTest {
 
   private final FakeCluster cluster = new FakeCluster(1);
   private final HurriedClock clock = new HurriedClock();
-  private MemoryJournal journal = new MemoryJournal();
-  private int incarnation;
   private boolean unmounted;
-  private ResumableClient daemon;
+  private TestDaemon daemon;
   private DistfsVfs vfs;
   private Vfs.OpenFile file;
   private Vfs.OpenFile other;
@@ -117,15 +105,12 @@ class LossReportsTest {
   @BeforeEach
   void mount() {
     cluster.spareBytes(PLENTY_BYTES);
-    ClientAssembly.Assembled parts = assemble();
-    daemon = new ResumableClient(parts, RPC);
-    vfs = parts.connect(MetadataClient::connect);
-    TestClient.takeLeases(vfs, _ -> {});
-    clock.run(0); // nothing is flushed for its age
+    daemon = new TestDaemon(cluster, clock);
+    vfs = daemon.vfs;
     file = create("file", 1);
     other = create("other", 2);
     vfs.openDirectory(InodeId.ROOT);
-    journal.put(new StateRecord.DirectoryHandle(3, 0, InodeId.ROOT));
+    daemon.journal.put(new StateRecord.DirectoryHandle(3, 0, InodeId.ROOT));
     vfs.syncAll();
   }
 
@@ -137,11 +122,6 @@ class LossReportsTest {
       vfs.release(file);
       vfs.close(LIMIT);
     }
-  }
-
-  @AfterAll
-  static void closeTransport() {
-    RPC.close();
   }
 
   @ParameterizedTest(name = "{0}, {1}, take-overs {2}: {3}")
@@ -198,7 +178,7 @@ class LossReportsTest {
     await()
         .atMost(LIMIT)
         .pollInterval(Duration.ofMillis(2))
-        .until(() -> state().all(StateRecord.Dirty.class).isEmpty());
+        .until(() -> daemon.state().all(StateRecord.Dirty.class).isEmpty());
     heal();
   }
 
@@ -243,11 +223,11 @@ class LossReportsTest {
       }
       case DAEMON_DIED -> {
         write(LARGE);
-        replaceDaemon(journal.copy());
+        replaceDaemon(daemon.journal.copy());
       }
       case OLD_DAEMON_DIED -> {
         write(LARGE);
-        replaceDaemon(journal.copyWithoutReplay());
+        replaceDaemon(daemon.journal.copyWithoutReplay());
       }
     }
   }
@@ -282,8 +262,8 @@ class LossReportsTest {
 
   private String outcome(Call call, boolean takesOver) {
     if (takesOver) {
-      daemon.freeze(Deadline.in(ClientClock.system(), LIMIT));
-      replaceDaemon(journal.copy());
+      daemon.resumable.freeze(Deadline.in(ClientClock.system(), LIMIT));
+      replaceDaemon(daemon.journal.copy());
     }
     try {
       switch (call) {
@@ -303,35 +283,17 @@ class LossReportsTest {
 
   /** The successor gets a copy of the journal, which the old daemon's threads cannot change. */
   private void replaceDaemon(MemoryJournal left) {
-    journal = left;
-    daemon.leave();
-    incarnation++;
-    ClientAssembly.Assembled parts = assemble();
-    daemon = new ResumableClient(parts, RPC).asSuccessor();
-    vfs = parts.vfs();
-    TestClient.takeLeases(vfs, _ -> {});
-    ResumableClient.Reopened reopened = daemon.inherit(state());
-    daemon.resume(reopened);
+    ResumableClient.Reopened reopened = daemon.replace(left);
+    vfs = daemon.vfs;
     file = Objects.requireNonNull(reopened.files().get(1L));
     other = Objects.requireNonNull(reopened.files().get(2L));
-  }
-
-  private InheritedState state() {
-    return new InheritedState(incarnation, List.copyOf(journal.records().values()));
-  }
-
-  private ClientAssembly.Assembled assemble() {
-    return ClientAssembly.assemble(
-        ClientSettings.defaults(cluster.addresses(), "test").withWriteBehind(true),
-        new ClientAssembly.Outside(cluster, FakeCluster.placement(), clock, cluster.addresses()),
-        journal);
   }
 
   private Vfs.OpenFile create(String name, long handle) {
     Vfs.OpenFile created =
         vfs.create(
             InodeId.ROOT, FileName.of(name), NewMode.of(0644), TestClient.CREATE, Credentials.ROOT);
-    journal.put(new StateRecord.FileHandle(handle, 0, daemon.describe(created)));
+    daemon.journal.put(new StateRecord.FileHandle(handle, 0, daemon.resumable.describe(created)));
     return created;
   }
 

@@ -7,18 +7,13 @@ import io.distfs.client.clock.ClientClock;
 import io.distfs.client.clock.Deadline;
 import io.distfs.client.fake.FakeCluster;
 import io.distfs.client.fake.HurriedClock;
-import io.distfs.client.journal.InheritedState;
 import io.distfs.client.journal.StateRecord;
-import io.distfs.client.meta.MetadataClient;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.Extent;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Query;
-import io.distfs.shared.transport.Identity;
-import io.distfs.shared.transport.NettyRpcClient;
-import io.distfs.shared.transport.ServerTrust;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -44,27 +39,13 @@ class RedeliveryTest {
   private final FakeCluster cluster = new FakeCluster(1);
   private final HurriedClock clock = new HurriedClock();
   private TestClient client;
-  private final NettyRpcClient rpc = new NettyRpcClient(Identity.client(), ServerTrust.own());
-  private MemoryJournal journal = new MemoryJournal();
-  private ResumableClient daemon;
-
-  private ClientAssembly.Assembled assemble() {
-    return ClientAssembly.assemble(
-        ClientSettings.defaults(cluster.addresses(), "test")
-            .withWriteBehind(true)
-            .withRescueDirectories(List.of(rescue)),
-        new ClientAssembly.Outside(cluster, FakeCluster.placement(), clock, cluster.addresses()),
-        journal);
-  }
+  private TestDaemon daemon;
 
   @BeforeEach
   void lease() {
     cluster.spareBytes(1L << 40);
-    ClientAssembly.Assembled parts = assemble();
-    daemon = new ResumableClient(parts, rpc);
-    client = new TestClient(parts.connect(MetadataClient::connect));
-    client.takeLeases(_ -> {});
-    clock.run(0);
+    daemon = new TestDaemon(cluster, clock, rescue);
+    client = new TestClient(daemon.vfs);
     Stream.of("junk", "f", "g").map(client::create).forEach(client.vfs::release);
     client.vfs.syncAll();
   }
@@ -73,7 +54,6 @@ class RedeliveryTest {
   void close() {
     clock.run(1);
     client.close();
-    rpc.close();
   }
 
   /** Writes and closes the files, and only then lets their uploads find the cluster full. */
@@ -196,15 +176,12 @@ class RedeliveryTest {
 
   private void replaceDaemon(StateRecord... leftByACrash) {
     clock.run(1);
-    daemon.freeze(Deadline.in(ClientClock.system(), LONG));
-    journal = leftByACrash.length == 0 ? journal.copy() : journal.copyWithoutReplay();
-    Stream.of(leftByACrash).forEach(journal::put);
-    daemon.leave();
-    ClientAssembly.Assembled parts = assemble();
-    daemon = new ResumableClient(parts, rpc).asSuccessor();
-    client = new TestClient(parts.vfs());
-    client.takeLeases(_ -> {});
-    daemon.resume(daemon.inherit(new InheritedState(1, List.copyOf(journal.records().values()))));
+    daemon.resumable.freeze(Deadline.in(ClientClock.system(), LONG));
+    MemoryJournal left =
+        leftByACrash.length == 0 ? daemon.journal.copy() : daemon.journal.copyWithoutReplay();
+    Stream.of(leftByACrash).forEach(left::put);
+    var _ = daemon.replace(left);
+    client = new TestClient(daemon.vfs);
   }
 
   @Test

@@ -26,9 +26,6 @@ import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.BlockPiece;
 import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Mutation;
-import io.distfs.shared.transport.Identity;
-import io.distfs.shared.transport.NettyRpcClient;
-import io.distfs.shared.transport.ServerTrust;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -44,7 +41,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -62,16 +58,10 @@ final class ReplayTest {
       AttributeChange.ofTimes(null, new AttributeChange.TimeChange.At(OLD));
   private static final Duration LIMIT = Duration.ofMinutes(1);
 
-  /** Never connected: a resumable client needs one for its probe. */
-  private static final NettyRpcClient RPC =
-      new NettyRpcClient(Identity.client(), ServerTrust.own());
-
   private final FakeCluster cluster = new FakeCluster(1);
   private final HurriedClock clock = new HurriedClock();
-  private MemoryJournal journal = new MemoryJournal();
-  private int incarnation;
   private boolean isEvicted;
-  private ResumableClient daemon;
+  private TestDaemon daemon;
   private TestClient client;
 
   @TempDir Path rescue;
@@ -86,11 +76,8 @@ final class ReplayTest {
   @BeforeEach
   void mount() {
     cluster.spareBytes(1L << 40);
-    ClientAssembly.Assembled parts = assemble();
-    daemon = new ResumableClient(parts, RPC);
-    client = new TestClient(parts.connect(MetadataClient::connect));
-    client.takeLeases(_ -> {});
-    clock.run(0); // nothing is flushed for its age
+    daemon = new TestDaemon(cluster, clock, rescue);
+    client = new TestClient(daemon.vfs);
     assertThat(client.names(InodeId.ROOT)).isEmpty(); // so names are known to be free
     save("old", OTHER);
     client.vfs.syncAll();
@@ -100,11 +87,6 @@ final class ReplayTest {
   void unmount() {
     heal();
     client.vfs.close(LIMIT);
-  }
-
-  @AfterAll
-  static void closeTransport() {
-    RPC.close();
   }
 
   @ParameterizedTest
@@ -133,7 +115,7 @@ final class ReplayTest {
   @EnumSource
   void anOpenFileKeepsItsBufferedBytesAndItsDescriptor(End end) {
     Vfs.OpenFile file = client.create("open");
-    journal.put(new StateRecord.FileHandle(1, 0, daemon.describe(file)));
+    daemon.journal.put(new StateRecord.FileHandle(1, 0, daemon.resumable.describe(file)));
     client.write(file, 0, LARGE);
     client.write(file, 70_000, SMALL);
     var _ = client.vfs.setAttributes(file.inode(), BACKDATE, Credentials.ROOT);
@@ -171,7 +153,7 @@ final class ReplayTest {
     Vfs.OpenFile log = client.append("old");
     client.write(log, 0, SMALL);
     List<MemoryJournal> moments = new CopyOnWriteArrayList<>();
-    MemoryJournal first = journal;
+    MemoryJournal first = daemon.journal;
     first.onPut = _ -> moments.add(first.copy());
     CompoundCall.run(7, () -> client.write(log, 0, LARGE));
     first.onPut = _ -> {};
@@ -194,7 +176,7 @@ final class ReplayTest {
   void aTornAppendAloneLeavesNoNumberToBeUsedTwice() {
     Vfs.OpenFile log = client.append("old");
     List<MemoryJournal> moments = new CopyOnWriteArrayList<>();
-    MemoryJournal first = journal;
+    MemoryJournal first = daemon.journal;
     first.onPut =
         record -> {
           if (record instanceof ReplayRecord.Chunk) {
@@ -234,16 +216,16 @@ final class ReplayTest {
   @Test
   void aSuccessorKnowsWhichRequestsHaveTakenEffect() {
     CompoundCall.run(1, () -> rename("old", "answered"));
-    daemon.answered(1);
+    daemon.resumable.answered(1);
     CompoundCall.run(2, () -> save("created", SMALL));
     CompoundCall.run(3, () -> client.lookup("created"));
 
     survive(End.DAEMON, _ -> {});
 
-    assertThat(daemon.applied(1)).isNull();
-    assertThat(daemon.applied(2))
+    assertThat(daemon.resumable.applied(1)).isNull();
+    assertThat(daemon.resumable.applied(2))
         .isEqualTo(new ReplayRecord.Applied(2, client.lookup("created").inode()));
-    assertThat(daemon.applied(3)).isNull();
+    assertThat(daemon.resumable.applied(3)).isNull();
   }
 
   @Test
@@ -251,13 +233,13 @@ final class ReplayTest {
     CompoundCall.run(1, () -> rename("old", "moved"));
     isEvicted = true;
     survive(End.BOTH, _ -> {});
-    assertErrno(Errno.EIO, () -> daemon.applied(1));
+    assertErrno(Errno.EIO, () -> daemon.resumable.applied(1));
   }
 
   @Test
   void aHeldSyncDoesNotWaitForAReplayBeyondItsLimit() {
     save("new", SMALL);
-    var _ = succeed(journal.copy(), Command.class::isInstance);
+    var _ = succeed(daemon.journal.copy(), Command.class::isInstance);
     var sync = new HeldSync(Duration.ofMillis(100), () -> true);
     assertThat(CompletableFuture.runAsync(() -> sync.run(client.vfs::syncAll)))
         .failsWithin(Duration.ofSeconds(20))
@@ -347,7 +329,7 @@ final class ReplayTest {
   @EnumSource(names = {"SESSION", "BOTH"})
   void nothingIsRedoneThatWasMadeUnderALock(End end) throws IOException {
     Vfs.OpenFile guard = client.append("old");
-    journal.put(new StateRecord.FileHandle(1, 0, daemon.describe(guard)));
+    daemon.journal.put(new StateRecord.FileHandle(1, 0, daemon.resumable.describe(guard)));
     client.vfs.lock(
         guard,
         new FileLock(FileLock.Kind.FLOCK, FileLock.Mode.EXCLUSIVE, 0, Long.MAX_VALUE, 1, 1),
@@ -362,10 +344,10 @@ final class ReplayTest {
     save("before", SMALL);
     rename("old", "moved");
     save("after", OTHER);
-    journal = journal.copy();
+    daemon.journal = daemon.journal.copy();
     ReplayRecord.Change damaged = changeOf(Mutation.Rename.class);
-    journal.remove(damaged.key());
-    journal.put(new ReplayRecord.Damaged(1, damaged.order()));
+    daemon.journal.remove(damaged.key());
+    daemon.journal.put(new ReplayRecord.Damaged(1, damaged.order()));
 
     survive(End.DAEMON, _ -> {});
 
@@ -379,7 +361,7 @@ final class ReplayTest {
     save("new", SMALL);
     rename("old", "moved");
     long renamed = changeOf(Mutation.Rename.class).position();
-    MemoryJournal left = journal.copy();
+    MemoryJournal left = daemon.journal.copy();
     left.put(new ReplayRecord.Attempt(changeOf(Mutation.MakeNode.class).position(), 3, false));
     List<StateRecord> written = new CopyOnWriteArrayList<>();
     left.onPut = written::add;
@@ -395,8 +377,9 @@ final class ReplayTest {
     save("before", SMALL);
     rename("old", "moved");
     save("after", OTHER);
-    journal = journal.copy();
-    journal.put(new ReplayRecord.Attempt(changeOf(Mutation.Rename.class).position(), 1, true));
+    daemon.journal = daemon.journal.copy();
+    daemon.journal.put(
+        new ReplayRecord.Attempt(changeOf(Mutation.Rename.class).position(), 1, true));
 
     survive(End.DAEMON, _ -> {});
 
@@ -426,7 +409,7 @@ final class ReplayTest {
   void callsTimeOutWhileTheReplayCannotReachTheServers() {
     save("new", SMALL);
     lose(Command.class::isInstance, FakeCluster.Fault.LOSE_REQUEST);
-    var _ = succeed(journal.copy(), Command.class::isInstance);
+    var _ = succeed(daemon.journal.copy(), Command.class::isInstance);
     clock.run(100);
     assertErrno(Errno.ETIMEDOUT, () -> client.lookup("new"));
     heal();
@@ -439,10 +422,10 @@ final class ReplayTest {
     ResumableClient.Reopened reopened =
         new ResumableClient.Reopened(
             new InheritedState(0, List.of()), Map.of(), Map.of(), Set.of());
-    MemoryJournal left = journal.copy();
+    MemoryJournal left = daemon.journal.copy();
     MetaSession session = metadata().session();
     if (end != End.SESSION) {
-      daemon.leave();
+      daemon.resumable.leave();
     }
     if (end != End.DAEMON) {
       if (isEvicted) {
@@ -474,31 +457,16 @@ final class ReplayTest {
   }
 
   private ResumableClient.Reopened succeed(MemoryJournal left, Predicate<Object> isLost) {
-    daemon.leave();
+    daemon.resumable.leave();
     lose(isLost, FakeCluster.Fault.LOSE_REQUEST);
     clock.run(1);
-    journal = left;
-    ClientAssembly.Assembled parts = assemble();
-    daemon = new ResumableClient(parts, RPC).asSuccessor();
-    client = new TestClient(parts.vfs());
-    client.takeLeases(_ -> {});
-    var reopened =
-        daemon.inherit(new InheritedState(++incarnation, List.copyOf(left.records().values())));
-    daemon.resume(reopened);
+    var reopened = daemon.replace(left);
+    client = new TestClient(daemon.vfs);
     return reopened;
   }
 
-  private ClientAssembly.Assembled assemble() {
-    return ClientAssembly.assemble(
-        ClientSettings.defaults(cluster.addresses(), "test")
-            .withWriteBehind(true)
-            .withRescueDirectories(List.of(rescue)),
-        new ClientAssembly.Outside(cluster, FakeCluster.placement(), clock, cluster.addresses()),
-        journal);
-  }
-
   private MetadataClient metadata() {
-    return ((DistfsVfs) client.vfs).metadata();
+    return daemon.vfs.metadata();
   }
 
   private InodeId save(String name, byte[] bytes) {
@@ -524,21 +492,20 @@ final class ReplayTest {
   }
 
   private void awaitRecord(Predicate<StateRecord> wanted) {
-    await().until(() -> journal.records().values().stream().anyMatch(wanted));
+    await().until(() -> daemon.journal.records().values().stream().anyMatch(wanted));
   }
 
   private ReplayRecord.Change changeOf(Class<? extends Mutation> kind) {
-    return new InheritedState(0, List.copyOf(journal.records().values()))
-        .all(ReplayRecord.Change.class).stream()
-            .filter(change -> kind.isInstance(change.mutation()))
-            .findFirst()
-            .orElseThrow();
+    return daemon.state().all(ReplayRecord.Change.class).stream()
+        .filter(change -> kind.isInstance(change.mutation()))
+        .findFirst()
+        .orElseThrow();
   }
 
   private void assertNothingIsLost() {
     client.vfs.syncAll();
     assertThat(client.vfs.unsavedFiles()).isEmpty();
-    assertThat(journal.records().values())
+    assertThat(daemon.journal.records().values())
         .noneMatch(ReplayRecord.Entry.class::isInstance)
         .noneMatch(StateRecord.Dirty.class::isInstance)
         .noneMatch(StateRecord.Errors.class::isInstance);
