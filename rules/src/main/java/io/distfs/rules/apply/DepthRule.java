@@ -33,7 +33,7 @@ final class DepthRule {
 
   /** ENAMETOOLONG if a new directory lies too deep. */
   void check(Transition transition, Inode parent, Inode directory) {
-    if (transition.level() < Level.SAFE_DEFAULTS || transition.isPromised()) {
+    if (transition.level() < Level.SAFE_DEFAULTS || transition.isAcknowledged()) {
       return;
     }
     int depth = depth(transition, parent) + 1;

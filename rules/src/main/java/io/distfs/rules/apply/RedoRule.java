@@ -26,11 +26,12 @@ final class RedoRule {
   static Result redo(Transition transition, Command command, Mutation.Redo redo) {
     Refusal.when(
         redo.steps().isEmpty()
-            || !redo.steps().stream().allMatch(step -> Mutation.Together.takes(step.mutation())),
+            || !redo.steps().stream().allMatch(step -> Mutation.Redo.takes(step.mutation())),
         Errno.EINVAL);
     List<Outcome> outcomes = new ArrayList<>(redo.steps().size());
     for (Mutation.Redo.Step step : redo.steps()) {
       transition.begin();
+      transition.noteAcknowledged();
       Errno errno = check(transition, step);
       transition.at(timeOf(transition, step));
       Outcome outcome =

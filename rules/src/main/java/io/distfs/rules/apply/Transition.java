@@ -68,6 +68,7 @@ public final class Transition {
   private int cutsBefore;
   private boolean repetition;
   private boolean promised;
+  private boolean acknowledged;
   private @Nullable Timestamp madeAt;
   private @Nullable Set<InodeId> written;
   private @Nullable TrashGuard trashGuard;
@@ -193,6 +194,15 @@ public final class Transition {
   /** Whether the command at work passes limits that its sender could not know of. */
   boolean isPromised() {
     return promised;
+  }
+
+  /** The current change has returned to its caller, though no write lease covers it. */
+  void noteAcknowledged() {
+    acknowledged = true;
+  }
+
+  boolean isAcknowledged() {
+    return promised || acknowledged;
   }
 
   /** From now on it is noted which inodes are changed, until {@link #takeWritten}. */
@@ -322,6 +332,7 @@ public final class Transition {
     cuts = 0;
     repetition = false;
     promised = false;
+    acknowledged = false;
     madeAt = null;
   }
 

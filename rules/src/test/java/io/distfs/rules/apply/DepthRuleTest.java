@@ -52,6 +52,9 @@ class DepthRuleTest {
     assertThat(send(mkdir(deepest.inode(), "x"), false)).isEqualTo(Errno.ENAMETOOLONG);
     assertThat(send(mkdir(older, "x"), false)).isEqualTo(Errno.ENAMETOOLONG);
     assertThat(send(mkdir(older, "behind"), true)).isEqualTo(Errno.OK);
+    var step = new Mutation.Redo.Step(fs.now(), mkdir(older, "redone"), List.of());
+    var redone = (Result.Parts) fs.ok(new Mutation.Redo(List.of(step)));
+    assertThat(redone.outcomes().getFirst().errno()).isEqualTo(Errno.OK);
     fs.create(older, "file");
     fs.ok(fs.rmdir(older, "behind"));
 

@@ -56,10 +56,11 @@ class RedoRuleTest {
             step(mkdir),
             step(fs.rename(directory, "new", sub, "moved", 0), at(made, 6), at(sub, 1)),
             step(fs.rename(sub, "moved", directory, "f", 0), at(made, 7), at(file, version)),
-            step(fs.rmdir(directory, "sub"), at(sub, 3)));
+            step(fs.rmdir(directory, "sub"), at(sub, 3)),
+            step(new Mutation.Allocate(made, 0, 0, 100, 100, fs.now()), at(made, 8)));
 
-    assertThat(errnos).hasSize(10).containsOnly(OK);
-    assertThat(fs.stat(made).version()).isEqualTo(8);
+    assertThat(errnos).hasSize(11).containsOnly(OK);
+    assertThat(fs.stat(made).version()).isEqualTo(9);
     assertThat(fs.stat(file).version()).isEqualTo(version + 1);
     assertThat(Written.of(fs.store(), fs.session())).as("write leases").isEmpty();
   }

@@ -18,6 +18,7 @@ import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Query;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
@@ -108,7 +109,24 @@ public final class SpaceAdmission {
     if (room.isScarce() && Footprint.of(mutation).cost().grows()) {
       return new Mutation.NoRoom();
     }
-    return mutation instanceof Mutation.Allocate allocate ? withSpare(allocate) : mutation;
+    return switch (mutation) {
+      case Mutation.Allocate allocate -> withSpare(allocate);
+      case Mutation.Redo redo -> withSpare(redo);
+      default -> mutation;
+    };
+  }
+
+  private Mutation withSpare(Mutation.Redo redo) {
+    List<Mutation.Redo.Step> steps = new ArrayList<>();
+    for (Mutation.Redo.Step step : redo.steps()) {
+      Mutation change =
+          step.mutation() instanceof Mutation.Allocate wish ? withSpare(wish) : step.mutation();
+      if (change instanceof Mutation.NotYet) {
+        return change;
+      }
+      steps.add(new Mutation.Redo.Step(step.time(), change, step.unchanged()));
+    }
+    return new Mutation.Redo(steps);
   }
 
   /** Reservations are judged in the log against the space its leader knew of. */

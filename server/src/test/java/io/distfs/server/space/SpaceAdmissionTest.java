@@ -107,6 +107,18 @@ final class SpaceAdmissionTest {
   }
 
   @Test
+  void redoneReservationIsAdmittedLikeAnyOther() {
+    assertThat(admission.admit(redo(reservation(MIB)))).isEqualTo(new Mutation.NotYet());
+    reportFree(RESERVE + 3 * MIB);
+    assertThat(admission.admit(redo(reservation(MIB).withSpare(CAPACITY))))
+        .isEqualTo(redo(reservation(MIB).withSpare(3 * MIB)));
+  }
+
+  private static Mutation redo(Mutation change) {
+    return new Mutation.Redo(List.of(new Mutation.Redo.Step(Clusters.CREATED, change, List.of())));
+  }
+
+  @Test
   void trashIsAskedOnlyForTheMissingBytes() {
     reportFree(RESERVE + MIB);
     assertThat(write(3 * MIB)).isEqualTo(new Answer.Room(MIB, 3 * MIB));

@@ -798,11 +798,16 @@ public sealed interface Mutation {
       steps = List.copyOf(steps);
     }
 
+    /** Whether a change can be a step. */
+    public static boolean takes(Mutation mutation) {
+      return mutation instanceof Allocate || Together.takes(mutation);
+    }
+
     /**
      * One change. A {@link MakeNode} needs a free name even if it is not exclusive.
      *
      * @param time as of a {@link Together.Part}, but raised so that no ctime goes back
-     * @param mutation one that {@link Together#takes} names
+     * @param mutation one that {@link Redo#takes} names
      * @param unchanged ESTALE unless these have these versions, and include the target of every
      *     directory entry that the change removes, moves or replaces
      */
