@@ -163,23 +163,32 @@ final class DirtyContent {
   /** Records a write to this range of the buffer, before any of it leaves. */
   private void journal(FileContent.Writing writing, long from, long to) {
     if (pool.journal().isOn() && from < to) {
-      Attributes known = committed.attributes();
-      long size = Math.max(committed.size(), end());
       records.written(
           writing.session(),
-          new ReplayRecord.DirtyFile(
-              inode,
-              known == null ? 0 : known.version(),
-              size,
-              mtime,
-              ctime,
-              known == null ? null : known.uid()),
+          asRecord(),
           buffer.within(from, to),
           appending
               ? new ChunkRecords.Appended(
                   buffer.within(0, to).getFirst(), shift, CompoundCall.request())
               : null);
     }
+  }
+
+  ReplayRecord.DirtyFile asRecord() {
+    Attributes known = committed.attributes();
+    return new ReplayRecord.DirtyFile(
+        inode,
+        known == null ? 0 : known.version(),
+        Math.max(committed.size(), end()),
+        mtime,
+        ctime,
+        known == null ? null : known.uid());
+  }
+
+  /** A reservation moves the times too, and bytes that are committed later must not undo that. */
+  void reserved(Timestamp time) {
+    mtime = time;
+    ctime = time;
   }
 
   /** Removes the records of what was discarded or lost, and of a batch that has ended. */

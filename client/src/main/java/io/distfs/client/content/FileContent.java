@@ -295,19 +295,53 @@ public final class FileContent {
         throw new FsException(Errno.EIO, "session " + live.id() + " lost during a write");
       }
       tellLoss.accept(offset);
-      if (offset >= 0) {
-        boolean merges = mustMerge(writing.source, offset, offset + source.remaining());
-        return dirty.write(offset, source, spare, writing, merges ? committed : null);
-      }
-      if (size() > Long.MAX_VALUE - source.remaining()) {
+      if (offset < 0 && size() > Long.MAX_VALUE - source.remaining()) {
         throw new FsException(Errno.EFBIG, "append to inode " + inode + " of " + size() + " bytes");
       }
-      return dirty.append(committed.size(), source, spare, writing);
+      boolean merges =
+          offset >= 0 && mustMerge(writing.source, offset, offset + source.remaining());
+      List<FlushBatch> full =
+          offset < 0
+              ? dirty.append(committed.size(), source, spare, writing)
+              : dirty.write(offset, source, spare, writing, merges ? committed : null);
+      journalIfUnlinked();
+      return full;
     } catch (RuntimeException | Error e) {
       noteIfBroken(e);
       throw e;
     } finally {
       lock.unlock();
+    }
+  }
+
+  /**
+   * Takes a reservation that is sent later. False if its session has ended: the replay of that
+   * session might miss it.
+   *
+   * @param send is called if no thread sends the file's reservations; must not block
+   */
+  public boolean reserve(LateReservations.Wish wish, MetaSession session, Runnable send) {
+    lock.lock();
+    try {
+      if (!session.alive()) {
+        return false;
+      }
+      dirty.reserved(wish.time());
+      if (reservations.add(wish, session, dirty.asRecord())) {
+        send.run();
+      }
+      journalIfUnlinked();
+      return true;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @GuardedBy("lock")
+  private void journalIfUnlinked() {
+    Attributes known = committed.attributes();
+    if (known != null && known.nlink() == 0) {
+      journal.noteUnlinked(inode);
     }
   }
 

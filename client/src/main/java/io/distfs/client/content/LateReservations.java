@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.call.Waiting;
 import io.distfs.client.journal.ChangeJournal;
 import io.distfs.client.journal.ReplayRecord;
+import io.distfs.client.meta.MetaSession;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
@@ -88,7 +89,17 @@ public final class LateReservations {
     }
   }
 
-  private record Pending(Wish wish, CompletableFuture<Void> over, long position) {}
+  /**
+   * A reservation that is acknowledged.
+   *
+   * @param position of its journal entry
+   */
+  public record Pending(
+      Wish wish, MetaSession session, long position, CompletableFuture<Void> over) {
+    private Pending with(Wish other) {
+      return new Pending(other, session, position, over);
+    }
+  }
 
   LateReservations(InodeId inode, ChangeJournal journal) {
     this.inode = inode;
@@ -116,21 +127,22 @@ public final class LateReservations {
   }
 
   /** Takes one; whether the caller has to have them sent, as nobody does. */
-  public boolean add(Wish wish, ChangeJournal.Author session) {
+  boolean add(Wish wish, MetaSession session, ReplayRecord.DirtyFile file) {
     CompletableFuture<Void> complete = null;
     lock.lock();
     try {
       Pending last = waiting.peekLast();
-      if (last != null && last.wish.isFollowedBy(wish)) {
+      if (last != null && last.session == session && last.wish.isFollowedBy(wish)) {
         waiting.removeLast();
-        waiting.addLast(new Pending(last.wish.with(wish), last.over, last.position));
+        waiting.addLast(last.with(last.wish.with(wish)));
       } else {
-        waiting.addLast(new Pending(wish, new CompletableFuture<>(), journal.nextPosition()));
+        waiting.addLast(
+            new Pending(wish, session, journal.nextPosition(), new CompletableFuture<>()));
         complete = last == null ? null : gathered; // nothing more joins the one before
       }
       Pending added = waiting.getLast();
       journal.addReservation(
-          session, new ReplayRecord.Reservation(added.position, added.wish.command(inode)));
+          session, file, new ReplayRecord.Reservation(added.position, added.wish.command(inode)));
       if ((wish.mode & Mutation.Allocate.KEEP_SIZE) == 0) {
         end = Math.max(end, wish.range.to());
       }
@@ -176,8 +188,8 @@ public final class LateReservations {
    * The next to send, now that the one before is answered; null if that was the last. It waits a
    * moment for others to join it and for its bytes to be written, unless somebody waits for it.
    */
-  public @Nullable Wish next() {
-    Wish next = null;
+  public @Nullable Pending next() {
+    Pending next = null;
     CompletableFuture<Void> ready = answered();
     while (next == null && ready != null) {
       Waiting.until(ready);
@@ -216,13 +228,14 @@ public final class LateReservations {
     return ready;
   }
 
-  private @Nullable Wish take() {
+  private @Nullable Pending take() {
     lock.lock();
     try {
       Pending next = waiting.removeFirst();
       sent = next;
       gathered = gathering();
-      return lacking(next.wish);
+      Wish rest = lacking(next.wish);
+      return rest == null ? null : next.with(rest);
     } finally {
       lock.unlock();
     }

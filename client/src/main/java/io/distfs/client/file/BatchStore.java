@@ -2,14 +2,15 @@ package io.distfs.client.file;
 
 import io.distfs.client.block.BlockFormat;
 import io.distfs.client.call.Waiting;
-import io.distfs.client.content.FileContent;
-import io.distfs.client.content.FlushBatch;
+import io.distfs.client.meta.MetaSession;
 import io.distfs.shared.fs.BlockInfo;
+import io.distfs.shared.message.BlockPiece;
 import io.distfs.shared.transport.Payload;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.IntFunction;
 
 /**
  * Stores the bytes of one batch as blocks, chunked and compressed as its settings say. If that
@@ -17,39 +18,52 @@ import java.util.concurrent.ConcurrentSkipListMap;
  */
 final class BatchStore {
   private final FileParts parts;
-  private final FileContent file;
-  private final FlushBatch batch;
+  private final MetaSession session;
   private final BlockFormat format;
+  private final Source source;
+  private final IntFunction<BlockPiece.Hint> hints;
 
   /** By offset in the batch. */
-  private final Map<Integer, FlushBatch.Stored> stored = new ConcurrentSkipListMap<>();
+  private final Map<Integer, BlockInfo> stored = new ConcurrentSkipListMap<>();
 
-  BatchStore(FileParts parts, FileContent file, FlushBatch batch, BlockFormat format) {
-    this.parts = parts;
-    this.file = file;
-    this.batch = batch;
-    this.format = format;
+  /** Lends some of the bytes. */
+  @FunctionalInterface
+  interface Source {
+    Payload payload(int from, int length);
   }
 
-  /** The blocks, in order. */
-  List<FlushBatch.Stored> store() {
+  BatchStore(
+      FileParts parts,
+      MetaSession session,
+      BlockFormat format,
+      Source source,
+      IntFunction<BlockPiece.Hint> hints) {
+    this.parts = parts;
+    this.session = session;
+    this.format = format;
+    this.source = source;
+    this.hints = hints;
+  }
+
+  /** The blocks, in the order of the offsets at which they begin. */
+  Map<Integer, BlockInfo> store(int bytes) {
     try {
       if (format.dedup()) {
-        storeChunks();
+        storeChunks(bytes);
       } else {
-        storeRange(0, batch.bytes());
+        storeRange(0, bytes);
       }
-      return List.copyOf(stored.values());
+      return stored;
     } catch (RuntimeException | Error e) {
-      stored.values().forEach(each -> parts.blocks().abandon(batch.session(), each.block()));
+      stored.values().forEach(block -> parts.blocks().abandon(session, block));
       throw e;
     }
   }
 
   /** Concurrently, so that they share fsyncs. Returns or throws only when all have ended. */
-  private void storeChunks() {
+  private void storeChunks(int bytes) {
     List<Integer> ends;
-    try (Payload all = batch.payload(0, batch.bytes())) {
+    try (Payload all = source.payload(0, bytes)) {
       ends = Chunker.ends(all.views(), all.bytes());
     }
     CompletableFuture<?>[] uploads = new CompletableFuture<?>[ends.size()];
@@ -66,10 +80,9 @@ final class BatchStore {
   }
 
   private BlockInfo storeBlock(int at, int length) {
-    try (Payload payload = batch.payload(at, length)) {
-      var hint = parts.hint(file.inode(), batch.placeOf(at, file.shiftOf(batch)));
-      BlockInfo block = parts.blocks().write(batch.session(), payload, hint, format);
-      stored.put(at, batch.in(block, at));
+    try (Payload payload = source.payload(at, length)) {
+      BlockInfo block = parts.blocks().write(session, payload, hints.apply(at), format);
+      stored.put(at, block);
       return block;
     }
   }

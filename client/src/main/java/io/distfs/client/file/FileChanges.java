@@ -3,10 +3,12 @@ package io.distfs.client.file;
 import io.distfs.client.behind.WriteBehind;
 import io.distfs.client.call.Waiting;
 import io.distfs.client.clock.Deadline;
+import io.distfs.client.content.CommittedContent;
 import io.distfs.client.content.LateReservations;
 import io.distfs.client.content.Ranges;
 import io.distfs.client.lease.WriteLeases;
 import io.distfs.client.meta.MetaSession;
+import io.distfs.client.meta.MetadataClient;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.AttributeChange;
@@ -204,12 +206,12 @@ final class FileChanges {
         MetaSession session = parts.metadata().session();
         check.run();
         long errorsBefore = file.errors().now();
-        if (file.content().reservations().add(wish, session)) {
-          parts.background().execute(() -> sendReservations(file, check));
+        Runnable send = () -> parts.background().execute(() -> sendReservations(file, check));
+        if (file.content().reserve(wish, session, send)) {
+          file.written();
+          file.publish(errorsBefore);
+          return;
         }
-        file.written();
-        file.publish(errorsBefore);
-        return;
       }
       file.emptyBuffer();
       allocate(file, wish, step -> parts.metadata().mutate(step, check));
@@ -219,22 +221,36 @@ final class FileChanges {
   }
 
   private void sendReservations(OpenInode file, Runnable check) {
-    LateReservations.Wish wish = file.content().reservations().next();
-    while (wish != null) {
+    LateReservations reservations = file.content().reservations();
+    for (var next = reservations.next(); next != null; next = reservations.next()) {
       try {
-        // The command may come behind bytes that were written later, whose time is to stay.
-        Timestamp time = Timestamp.max(wish.time(), file.content().writtenAt());
-        allocate(
-            file,
-            new LateReservations.Wish(wish.mode(), wish.range(), time),
-            step -> parts.metadata().mutatePatiently(step, check));
+        send(file, next, check);
       } catch (FsException e) {
-        file.errors().add(e, 0);
+        if (next.session().isReplayed()) { // it stays in the journal, to be redone or reported
+          boolean _ = parts.metadata().replays().opensWithin(MetadataClient.NO_DEADLINE);
+          file.content().told(CommittedContent::forget);
+        } else {
+          file.errors().add(e, 0);
+        }
       } catch (RuntimeException | Error e) { // an Error too: others wait for the end of this
         file.errors().add(new FsException(Errno.EIO, "reservation failed: " + e, e), 0);
       }
-      wish = file.content().reservations().next();
     }
+  }
+
+  /** Only in its own session: after that, another client may have written a shorter file. */
+  private void send(OpenInode file, LateReservations.Pending pending, Runnable check) {
+    LateReservations.Wish wish = pending.wish();
+    // The command may come behind bytes that were written later, whose time is to stay.
+    Timestamp time = Timestamp.max(wish.time(), file.content().writtenAt());
+    allocate(
+        file,
+        new LateReservations.Wish(wish.mode(), wish.range(), time),
+        step -> {
+          check.run();
+          var outcome = pending.session().submitPatiently(step, List.of(pending.position()));
+          return parts.metadata().awaitPatiently(outcome, "fallocate of inode " + file.inode());
+        });
   }
 
   private void allocate(

@@ -1,23 +1,15 @@
 package io.distfs.client.file;
 
-import io.distfs.client.block.BlockBuffers;
-import io.distfs.client.block.BlockFormat;
 import io.distfs.client.journal.InheritedState;
 import io.distfs.client.journal.ReplayRecord;
 import io.distfs.client.journal.StateRecord;
 import io.distfs.client.meta.MetaSession;
-import io.distfs.shared.error.Errno;
-import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.ByteRange;
 import io.distfs.shared.id.InodeId;
-import io.distfs.shared.transport.Payload;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * Passes open files and their errors between processes. Asks no server. Not part of the supported
@@ -26,12 +18,12 @@ import java.util.stream.Stream;
 public final class FileTransfer {
   private final FileComponents files;
   private final FileEvents events;
-  private final SettingsCache settings;
+  private final BlockUpload blocks;
 
   FileTransfer(FileComponents files, FileEvents events) {
     this.files = files;
     this.events = events;
-    this.settings = new SettingsCache(files.parts());
+    this.blocks = new BlockUpload(files.parts(), files.space(), files.room());
   }
 
   /** Continues with a predecessor's errors, before any file is reopened. */
@@ -53,43 +45,19 @@ public final class FileTransfer {
   }
 
   /**
-   * Stores bytes of a file in its format. Waits out any outage.
+   * Stores the bytes of journaled chunks, and returns the blocks in order. Waits out any outage.
    *
-   * @param stored gets each block, in order
+   * @param places where the bytes are expected to lie in the file
    */
-  public void upload(
-      MetaSession session,
-      InodeId inode,
-      long offset,
-      ByteBuffer[] bytes,
-      Consumer<BlockInfo> stored) {
-    FileParts parts = files.parts();
-    BlockFormat format = patiently(session, () -> BlockFormat.of(settings.of(inode)));
-    BlockCuts.store(
-        0,
-        Stream.of(bytes).mapToInt(ByteBuffer::remaining).sum(),
-        (at, length) -> {
-          try (Payload data = Payload.of(BlockBuffers.slice(bytes, at, length))) {
-            var hint = parts.hint(inode, offset + at);
-            BlockInfo block =
-                patiently(session, () -> parts.blocks().write(session, data, hint, format));
-            stored.accept(block);
-            return block;
-          }
-        });
-  }
-
-  /** All calls wait for it, so it is not held back to share a request. */
-  private <T> T patiently(MetaSession session, Supplier<T> attempt) {
-    while (true) {
-      try {
-        return files.parts().metadata().uplink().demand().during(attempt);
-      } catch (FsException e) {
-        if (e.errno() != Errno.ETIMEDOUT || !session.alive()) {
-          throw e;
-        }
-      }
-    }
+  public List<BlockInfo> upload(
+      MetaSession session, List<ReplayRecord.Chunk> chunks, List<ByteRange> places) {
+    // All calls wait for it, so it is not held back to share a request.
+    return files
+        .parts()
+        .metadata()
+        .uplink()
+        .demand()
+        .during(() -> blocks.upload(session, chunks.getFirst().inode(), places, bytesOf(chunks)));
   }
 
   /** Registers a predecessor's open, whether or not the file still has a name. */

@@ -1,5 +1,6 @@
 package io.distfs.client.journal;
 
+import io.distfs.client.journal.ReplayRecord.Adopter;
 import io.distfs.client.journal.ReplayRecord.Append;
 import io.distfs.client.journal.ReplayRecord.Applied;
 import io.distfs.client.journal.ReplayRecord.Attempt;
@@ -12,7 +13,9 @@ import io.distfs.client.journal.ReplayRecord.Entry;
 import io.distfs.client.journal.ReplayRecord.Locked;
 import io.distfs.client.journal.ReplayRecord.Numbers;
 import io.distfs.client.journal.ReplayRecord.Origin;
+import io.distfs.client.journal.ReplayRecord.Reservation;
 import io.distfs.client.journal.ReplayRecord.Sent;
+import io.distfs.client.journal.ReplayRecord.Unlinked;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.Mutation;
@@ -142,12 +145,27 @@ public final class Backlog {
   /** What a daemon was adding or removing when it died. */
   List<ReplayRecord> leftovers() {
     Set<InodeId> files = all(Chunk.class).stream().map(Chunk::inode).collect(Collectors.toSet());
+    Set<InodeId> dirty =
+        records.values().stream()
+            .map(Backlog::dirtyFileOf)
+            .filter(Objects::nonNull)
+            .collect(Collectors.toSet());
     return Stream.of(
-            all(DirtyFile.class).stream().filter(file -> !files.contains(file.inode())),
+            all(DirtyFile.class).stream().filter(file -> !dirty.contains(file.inode())),
+            all(Unlinked.class).stream().filter(file -> !dirty.contains(file.inode())),
             all(Barrier.class).stream().filter(barrier -> !files.contains(barrier.inode())),
             tornAppends())
         .<ReplayRecord>flatMap(some -> some)
         .toList();
+  }
+
+  /** The inode whose {@link DirtyFile} lasts as long as this record, or null. */
+  static @Nullable InodeId dirtyFileOf(ReplayRecord record) {
+    return switch (record) {
+      case Chunk chunk -> chunk.inode();
+      case Reservation reservation -> reservation.allocate().inode();
+      default -> null;
+    };
   }
 
   /** Appended chunks behind a gap. With damage the gap may be that, and they are rescued. */
@@ -203,7 +221,13 @@ public final class Backlog {
    */
   List<ReplayRecord> inRemovalOrder() {
     return Stream.of(
-            Origin.class, Entry.class, Sent.class, Barrier.class, Attempt.class, Damaged.class)
+            Origin.class,
+            Adopter.class,
+            Entry.class,
+            Sent.class,
+            Barrier.class,
+            Attempt.class,
+            Damaged.class)
         .<ReplayRecord>flatMap(type -> all(type).stream())
         .toList();
   }

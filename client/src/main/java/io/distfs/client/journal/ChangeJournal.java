@@ -1,5 +1,6 @@
 package io.distfs.client.journal;
 
+import io.distfs.client.journal.ReplayRecord.Adopter;
 import io.distfs.client.journal.ReplayRecord.Applied;
 import io.distfs.client.journal.ReplayRecord.Attempt;
 import io.distfs.client.journal.ReplayRecord.Barrier;
@@ -13,6 +14,7 @@ import io.distfs.client.journal.ReplayRecord.Numbers;
 import io.distfs.client.journal.ReplayRecord.Origin;
 import io.distfs.client.journal.ReplayRecord.Reservation;
 import io.distfs.client.journal.ReplayRecord.Sent;
+import io.distfs.client.journal.ReplayRecord.Unlinked;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.Timestamp;
@@ -29,6 +31,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Records every acknowledged change until it is committed or its loss is recorded, so that it can
@@ -51,9 +54,6 @@ public final class ChangeJournal {
   private final ReentrantLock lock = Scheduler.current().newLock();
 
   private final JournalMirror records;
-
-  /** Entries up to this position are of earlier daemons. */
-  private long inheritedUpTo;
 
   /** Entries up to this position belong to a replay, which alone removes them. */
   private long replayedUpTo;
@@ -109,15 +109,13 @@ public final class ChangeJournal {
   /**
    * Records a write that is in the memory of these chunks, in ascending order.
    *
-   * @param file its version counts only if the file has no chunks yet: one that was learned since
+   * @param file its version counts only if the file is not dirty yet: one that was learned since
    *     may include another client's change
    */
   public void addWrite(Author author, DirtyFile file, List<Chunk> chunks) {
     update(
         () -> {
-          begin(author);
-          DirtyFile known = records.file(file.inode());
-          records.put(known == null ? file : file.withVersion(known.version()));
+          begin(author, file);
           // The commit of an append is its first chunk: the others do not count behind a gap.
           chunks.reversed().forEach(records::put);
           Applied applied = Backlog.appliedBy(chunks.getFirst());
@@ -192,13 +190,27 @@ public final class ChangeJournal {
         : predicted.withVersion(file.version() + 1);
   }
 
-  /** Records a reservation, or replaces the one at its position. */
-  public void addReservation(Author author, Reservation reservation) {
+  /** Records a reservation, or replaces the one at its position. See {@link #addWrite}. */
+  public void addReservation(Author author, DirtyFile file, Reservation reservation) {
     update(
         () -> {
-          begin(author);
+          begin(author, file);
           records.put(reservation);
         });
+  }
+
+  /** A file that was just written or reserved has no link. */
+  public void noteUnlinked(InodeId file) {
+    update(() -> setUnlinked(file, true));
+  }
+
+  private void setUnlinked(InodeId file, boolean isUnlinked) {
+    Unlinked mark = new Unlinked(file);
+    if (!isUnlinked) {
+      records.remove(mark.key());
+    } else if (records.file(file) != null && records.get(mark.key(), Unlinked.class) == null) {
+      records.put(mark);
+    }
   }
 
   /** A reservation is committed, or its failure is recorded. */
@@ -282,7 +294,11 @@ public final class ChangeJournal {
           switch (outcome.result()) {
             case Result.Changed changed -> learn(changed.attributes());
             case Result.Advanced advanced -> learn(advanced.attributes());
-            case Result.Renamed renamed -> learn(renamed.moved());
+            case Result.Removed removed -> learn(removed.removed());
+            case Result.Renamed renamed -> {
+              learn(renamed.moved());
+              Stream.ofNullable(renamed.replaced()).forEach(this::learn);
+            }
             default -> {} // a version that stays too low only makes a redo stop early
           }
         });
@@ -297,8 +313,10 @@ public final class ChangeJournal {
     for (int i = 0; i < sent.positions().size(); i++) {
       Entry entry = records.get(Entry.key(sent.positions().get(i)), Entry.class);
       if (entry != null && isApplied(outcome, entry instanceof Chunk ? 0 : i)) {
-        written = entry instanceof Chunk chunk ? chunk.inode() : null;
-        records.remove(entry.key());
+        written = Backlog.dirtyFileOf(entry);
+        if (!(entry instanceof Reservation)) { // a command may reserve only a part of it
+          records.remove(entry.key());
+        }
       }
     }
     records.remove(sent.key());
@@ -326,7 +344,14 @@ public final class ChangeJournal {
               file.mtime(),
               file.ctime(),
               changed.uid()));
+      setUnlinked(file.inode(), changed.nlink() == 0);
     }
+  }
+
+  private void begin(Author author, DirtyFile file) {
+    begin(author);
+    DirtyFile known = records.file(file.inode());
+    records.put(known == null ? file : file.withVersion(known.version()));
   }
 
   private void begin(Author author) {
@@ -342,7 +367,6 @@ public final class ChangeJournal {
     lastPosition.set(left.firstNumber());
     update(
         () -> {
-          inheritedUpTo = left.firstNumber();
           for (ReplayRecord record : left.all(ReplayRecord.class)) {
             if (record instanceof Applied applied) {
               requests.inherit(applied);
@@ -375,20 +399,26 @@ public final class ChangeJournal {
     lock.lock();
     try {
       replayedUpTo = lastPosition.get();
-      long inherited = inheritedUpTo;
-      // This process sends its own reservations, in whichever session.
-      return new Backlog(
-          records.all().stream()
-              .filter(one -> !(one instanceof Reservation own && own.position() > inherited))
-              .toList());
+      return new Backlog(records.all());
     } finally {
       lock.unlock();
     }
   }
 
+  /** Records a session before it asks to adopt the entries. */
+  public void addAdopter(Author author) {
+    update(() -> records.put(new Adopter(author.id(), author.nonce())));
+  }
+
   /** The entries pass to the successor of their session, whose commands are all settled. */
   public void adopt(Author author) {
-    update(() -> records.put(new Origin(author.id(), author.nonce(), true)));
+    update(
+        () -> {
+          records.put(new Origin(author.id(), author.nonce(), true));
+          records.all().stream()
+              .filter(Adopter.class::isInstance)
+              .forEach(adopter -> records.remove(adopter.key()));
+        });
   }
 
   /** Runs a step of a replay, so that a successor knows if it has killed this process. */

@@ -4,6 +4,7 @@ import io.distfs.client.journal.ReplayRecord.Change;
 import io.distfs.client.journal.ReplayRecord.Chunk;
 import io.distfs.client.journal.ReplayRecord.DirtyFile;
 import io.distfs.client.journal.ReplayRecord.Entry;
+import io.distfs.client.journal.ReplayRecord.Unlinked;
 import io.distfs.shared.id.InodeId;
 import java.util.HashMap;
 import java.util.List;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class JournalMirror {
   private final StateJournal journal;
   private final Map<StateRecord.Key, ReplayRecord> records = new HashMap<>();
-  private final Map<InodeId, Integer> chunkCounts = new HashMap<>();
+  private final Map<InodeId, Integer> entryCounts = new HashMap<>();
   private IntConsumer releaseChunk = _ -> {};
 
   JournalMirror(StateJournal journal) {
@@ -44,8 +45,9 @@ final class JournalMirror {
 
   /** Takes a record that the journal has already. */
   void inherit(ReplayRecord record) {
-    if (records.put(record.key(), record) == null && record instanceof Chunk chunk) {
-      chunkCounts.merge(chunk.inode(), 1, Integer::sum);
+    InodeId file = Backlog.dirtyFileOf(record);
+    if (records.put(record.key(), record) == null && file != null) {
+      entryCounts.merge(file, 1, Integer::sum);
     }
   }
 
@@ -66,10 +68,12 @@ final class JournalMirror {
     journal.remove(key);
     if (record instanceof Chunk chunk) {
       releaseChunk.accept(chunk.index());
-      if (chunkCounts.merge(chunk.inode(), -1, Integer::sum) == 0) {
-        chunkCounts.remove(chunk.inode());
-        remove(DirtyFile.key(chunk.inode()));
-      }
+    }
+    InodeId file = Backlog.dirtyFileOf(record);
+    if (file != null && entryCounts.merge(file, -1, Integer::sum) == 0) {
+      entryCounts.remove(file);
+      remove(Unlinked.key(file));
+      remove(DirtyFile.key(file));
     }
   }
 

@@ -95,7 +95,7 @@ public sealed interface ReplayRecord extends StateRecord {
   record Reservation(long position, Mutation.Allocate allocate) implements Entry {}
 
   /**
-   * A file that has chunks.
+   * A file that has chunks or reservations.
    *
    * @param version what the inode has once every {@link Change} is applied, unless another client
    *     has changed it; lower in case of doubt
@@ -122,6 +122,19 @@ public sealed interface ReplayRecord extends StateRecord {
 
     DirtyFile withVersion(long newer) {
       return new DirtyFile(inode, newer, size, mtime, ctime, owner);
+    }
+  }
+
+  /** A {@link DirtyFile} has no link, so the servers keep it only as long as the session. */
+  record Unlinked(InodeId inode) implements ReplayRecord {
+    /** The key of such a record. */
+    public static Key key(InodeId inode) {
+      return new Key(Unlinked.class, inode.value(), 0);
+    }
+
+    @Override
+    public Key key() {
+      return key(inode);
     }
   }
 
@@ -153,6 +166,14 @@ public sealed interface ReplayRecord extends StateRecord {
     }
   }
 
+  /** A session that has asked to adopt the {@link Origin}, and so may have its inode IDs. */
+  record Adopter(SessionId session, UUID nonce) implements ReplayRecord {
+    @Override
+    public Key key() {
+      return new Key(Adopter.class, session.value(), 0);
+    }
+  }
+
   /** The sequence numbers of the live session that may be unresolved. */
   record Numbers(SessionId session, long lowestOpen, long next) implements ReplayRecord {
     /** There is only one. */
@@ -168,7 +189,7 @@ public sealed interface ReplayRecord extends StateRecord {
    * A numbered command without an outcome, if it carries entries or serves a request.
    *
    * @param isFlush whether it is a batch of changes that later commands may depend on
-   * @param positions of its changes, or else of the chunks that it commits
+   * @param positions of its changes, or else of the chunks or the reservation that it commits
    * @param applied what is recorded if it succeeds
    */
   record Sent(long sequence, boolean isFlush, List<Long> positions, @Nullable Applied applied)

@@ -569,16 +569,6 @@ public final class MetadataClient implements AutoCloseable {
         mutation.getClass().getSimpleName());
   }
 
-  /**
-   * Internal: as {@link #mutate(Mutation, Runnable)} without a deadline, for an acknowledged
-   * change.
-   */
-  public Result mutatePatiently(Mutation mutation, Runnable check) {
-    MetaSession session = keeper.session(Deadline.in(clock, deadline));
-    check.run();
-    return awaitPatiently(session.submitPatiently(mutation), mutation.getClass().getSimpleName());
-  }
-
   /** As {@link #mutate} for one that makes an inode. */
   public Result make(Function<InodeId, Mutation> make) {
     return make(make, () -> {});

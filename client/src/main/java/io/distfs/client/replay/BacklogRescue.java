@@ -39,7 +39,7 @@ record BacklogRescue(FileServices files, DirtyOutcomes outcomes) {
             changes.add(new Foreseen(retain(change, backlog, contents), change.after(), 0));
         case Step.Buffered buffered -> contents.add(unsent(buffered, backlog));
         case Step.Reserved reserved -> {
-          InodeId file = reserved.reservation().allocate().inode();
+          InodeId file = reserved.inode();
           failed.add(file);
           // It has no data, so the rescue does not list it.
           files.ledger().addUnsaved(file, 0, "an fallocate did not reach the servers");

@@ -1,11 +1,12 @@
 package io.distfs.client.replay;
 
 import io.distfs.client.call.Waiting;
-import io.distfs.client.file.FileTransfer;
+import io.distfs.client.file.FileServices;
 import io.distfs.client.journal.Backlog;
 import io.distfs.client.journal.ReplayRecord.Attempt;
 import io.distfs.client.journal.ReplayRecord.Change;
 import io.distfs.client.journal.ReplayRecord.Entry;
+import io.distfs.client.journal.ReplayRecord.Unlinked;
 import io.distfs.client.meta.MetaSession;
 import io.distfs.client.meta.MetadataClient;
 import io.distfs.shared.error.Errno;
@@ -23,8 +24,10 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -39,7 +42,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The session that made the changes still has its write leases, so they are sent as they are,
  * and a failure concerns only its file. In another session each step is <em>checked</em>, and the
- * first failure is the end.
+ * first failure is the end, unless no later step can depend on that one.
  */
 final class Delivery {
   private static final Logger LOG = LoggerFactory.getLogger(Delivery.class);
@@ -48,10 +51,14 @@ final class Delivery {
 
   private final MetadataClient metadata;
   private final MetaSession session;
+  private final FileServices files;
   private final Backlog backlog;
   private final StepCommands commands;
   private final Deque<Step> steps = new ArrayDeque<>();
   private final Set<InodeId> failedFiles = new HashSet<>();
+
+  /** For each inode, the order of the last step that changes one of its directory entries. */
+  private final Map<InodeId, Long> lastNamed = new HashMap<>();
 
   /** The first positions of the steps at which the last successor has died. */
   private final Set<Long> suspects = new HashSet<>();
@@ -61,16 +68,27 @@ final class Delivery {
   /** Null unless the steps are checked. */
   private final @Nullable ExpectedVersions versions;
 
-  Delivery(MetadataClient metadata, FileTransfer files, MetaSession session, boolean isChecked) {
+  Delivery(
+      MetadataClient metadata,
+      FileServices files,
+      MetaSession session,
+      Backlog backlog,
+      boolean isChecked) {
     this.metadata = metadata;
     this.session = session;
-    this.backlog = metadata.changes().backlog();
-    this.commands = new StepCommands(session, files, backlog);
+    this.files = files;
+    this.backlog = backlog;
+    this.commands = new StepCommands(session, files.transfer(), backlog);
     this.versions = isChecked ? new ExpectedVersions(backlog) : null;
     Step.allOf(backlog).stream()
         .takeWhile(step -> backlog.precedesDamage(step.order()))
         .filter(this::isSendable)
         .forEach(steps::add);
+    for (Change change : backlog.all(Change.class)) {
+      if (!Footprint.of(change.mutation()).entries().isEmpty()) {
+        change.after().forEach(after -> lastNamed.merge(after.inode(), change.order(), Math::max));
+      }
+    }
     fatal = backlog.get(Attempt.KEY, Attempt.class);
     if (fatal != null) {
       long first = fatal.position();
@@ -87,7 +105,7 @@ final class Delivery {
     return switch (step) {
       case Step.Queued(Change change) -> versions == null || !change.isRelocation();
       case Step.Buffered buffered -> !buffered.needsMerge();
-      case Step.Reserved _ -> versions == null; // the servers have no checked form of it
+      case Step.Reserved _ -> true;
     };
   }
 
@@ -107,7 +125,15 @@ final class Delivery {
       } else {
         resend(batch);
       }
+      if (batch.stream().anyMatch(Delivery::freesSpace)) {
+        files.events().removed();
+      }
     }
+  }
+
+  private static boolean freesSpace(Step step) {
+    return step instanceof Step.Queued(Change change)
+        && change.after().stream().anyMatch(after -> after.nlink() == 0);
   }
 
   private boolean isSuspect(Step step) {
@@ -122,14 +148,27 @@ final class Delivery {
     List<Step> batch = new ArrayList<>(List.of(steps.remove()));
     int bytes = bytesOf(batch.getFirst());
     while (!steps.isEmpty()
-        && !isSuspect(batch.getFirst())
-        && !isSuspect(steps.element())
+        && !goesAlone(batch.getFirst())
+        && !goesAlone(steps.element())
         && batch.size() < Together.PARTS_MAX
         && bytes + bytesOf(steps.element()) <= COMMAND_BYTES_MAX) {
       bytes += bytesOf(steps.element());
       batch.add(steps.remove());
     }
     return batch;
+  }
+
+  /**
+   * An adopter learns only whether all steps of a command were applied, so a redo must not go on
+   * after a part of one. The leader checks a scoped key before the command, and would refuse a step
+   * that needs an earlier one.
+   */
+  private boolean goesAlone(Step step) {
+    return isSuspect(step)
+        || (versions != null
+            && (metadata.scope() != null
+                || setsOnlyDirectoryTimes(step)
+                || changesOnlyUnlinked(step)));
   }
 
   /** A step with an upload goes alone: that needs the settings of a file that exists. */
@@ -149,7 +188,8 @@ final class Delivery {
           Result _ = send(batch, () -> new Together(parts, true, List.of()));
         }
         case Step.Buffered buffered -> write(buffered);
-        case Step.Reserved reserved -> reserve(reserved);
+        case Step.Reserved reserved ->
+            advance(reserved, send(batch, () -> commands.partOf(first).mutation()));
       }
     } catch (FsException e) {
       if (!session.alive() || first instanceof Step.Queued) {
@@ -164,56 +204,63 @@ final class Delivery {
    */
   private void write(Step.Buffered step) {
     if (failedFiles.add(step.inode())) {
-      Result _ = send(List.of(step), () -> commands.write(step).mutation());
+      Result _ = send(List.of(step), () -> commands.partOf(step).mutation());
       failedFiles.remove(step.inode());
     }
   }
 
   /** One command reserves a bounded number of segments. */
-  private void reserve(Step.Reserved step) {
-    Mutation.Allocate whole = step.reservation().allocate();
-    for (long done = 0; done < whole.length(); ) {
-      var rest =
-          new Mutation.Allocate(
-              whole.inode(),
-              whole.mode(),
-              whole.offset() + done,
-              whole.length() - done,
-              0,
-              whole.mtime());
-      done += ((Result.Advanced) await(() -> submit(List.of(step), () -> rest, List.of()))).done();
+  private void advance(Step.Reserved step, Result result) {
+    Step.Reserved rest = step.after(((Result.Advanced) result).done());
+    if (rest != null) {
+      steps.addFirst(rest);
+    } else {
+      metadata.changes().removeReservation(step.reservation().position());
     }
-    metadata.changes().removeReservation(step.reservation().position());
   }
 
   private void redo(List<Step> batch, ExpectedVersions versions, Consumer<Step> superseded) {
+    Step first = batch.getFirst();
+    if (changesOnlyUnlinked(first) && failedFiles.contains(first.inode())) {
+      return;
+    }
     List<List<InodeVersion>> unchanged = batch.stream().map(versions::advance).toList();
-    Result result = send(batch, () -> checked(batch, unchanged));
-    List<Outcome> outcomes = ((Result.Parts) result).outcomes();
-    Errno last = outcomes.getLast().errno();
-    if (last == Errno.OK) {
-      return;
+    try {
+      var parts = (Result.Parts) send(batch, () -> checked(batch, unchanged));
+      Outcome last = parts.outcomes().getLast();
+      if (last.errno() != Errno.OK) {
+        throw new FsException(
+            last.errno(), "the next one conflicts with a later change, or is refused");
+      }
+      if (first instanceof Step.Reserved reserved) {
+        advance(reserved, last.result());
+      }
+    } catch (FsException e) {
+      versions.retreat(first);
+      if (session.alive() && changesOnlyUnlinked(first)) {
+        LOG.error("changes of the unlinked inode {} are not sent: {}", first.inode(), e.errno());
+        failedFiles.add(first.inode());
+      } else if (e.errno() == Errno.ESTALE && setsOnlyDirectoryTimes(first)) {
+        superseded.accept(first);
+      } else {
+        throw e;
+      }
     }
-    List<Step> rest = batch.subList(outcomes.size() - 1, batch.size());
-    rest.forEach(versions::retreat);
-    rest.reversed().forEach(steps::addFirst);
-    // The leader checks a scoped key before the command, so only a first step has had its chance.
-    if (outcomes.size() > 1) {
-      return;
-    }
-    if (last != Errno.ESTALE || !setsOnlyDirectoryTimes(steps.element())) {
-      throw new FsException(last, "the next one conflicts with a later change, or is refused");
-    }
-    superseded.accept(steps.remove());
+  }
+
+  /** The servers may have freed such a file with the session, and no path leads to it. */
+  private boolean changesOnlyUnlinked(Step step) {
+    boolean isUnlinked =
+        step instanceof Step.Queued(Change change)
+            ? change.after().getFirst().nlink() == 0
+            : backlog.get(Unlinked.key(step.inode()), Unlinked.class) != null;
+    return isUnlinked && step.order() > lastNamed.getOrDefault(step.inode(), -1L);
   }
 
   private Mutation checked(List<Step> batch, List<List<InodeVersion>> unchanged) {
     List<Mutation.Redo.Step> checked = new ArrayList<>();
     for (Step step : batch) {
-      Together.Part part =
-          step instanceof Step.Queued(Change change)
-              ? commands.uploadedAgain(change)
-              : commands.write((Step.Buffered) step);
+      Together.Part part = commands.partOf(step);
       checked.add(
           new Mutation.Redo.Step(part.time(), part.mutation(), unchanged.get(checked.size())));
     }
@@ -228,14 +275,9 @@ final class Delivery {
         && set.change().equals(AttributeChange.ofTimes(set.change().atime(), set.change().mtime()));
   }
 
-  private Result send(List<Step> batch, Supplier<Mutation> command) {
+  private CompletableFuture<Outcome> submit(List<Step> batch, Supplier<Mutation> command) {
     List<Long> positions =
         batch.stream().flatMap(step -> step.entries().stream()).map(Entry::position).toList();
-    return await(() -> submit(batch, command, positions));
-  }
-
-  private CompletableFuture<Outcome> submit(
-      List<Step> batch, Supplier<Mutation> command, List<Long> positions) {
     Step first = batch.getFirst();
     return metadata
         .changes()
@@ -245,11 +287,11 @@ final class Delivery {
   }
 
   /** EAGAIN means that other sessions have yet to release their leases. */
-  private Result await(Supplier<CompletableFuture<Outcome>> submit) {
+  private Result send(List<Step> batch, Supplier<Mutation> command) {
     while (true) {
       boolean isApplied = false;
       try {
-        Result result = metadata.awaitPatiently(submit.get(), "replay of the journal");
+        Result result = metadata.awaitPatiently(submit(batch, command), "replay of the journal");
         metadata.replays().noteProgress();
         isApplied =
             !(result instanceof Result.Parts parts)

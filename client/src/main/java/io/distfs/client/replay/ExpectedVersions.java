@@ -58,10 +58,8 @@ final class ExpectedVersions {
   }
 
   private static List<InodeId> touchedBy(Step step) {
-    return switch (step) {
-      case Step.Queued(Change change) -> change.after().stream().map(Attributes::inode).toList();
-      case Step.Buffered buffered -> List.of(buffered.inode());
-      case Step.Reserved _ -> List.of();
-    };
+    return step instanceof Step.Queued(Change change)
+        ? change.after().stream().map(Attributes::inode).toList()
+        : List.of(step.inode());
   }
 }

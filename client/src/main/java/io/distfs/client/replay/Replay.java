@@ -4,6 +4,7 @@ import io.distfs.client.call.Waiting;
 import io.distfs.client.file.FileServices;
 import io.distfs.client.journal.Backlog;
 import io.distfs.client.journal.ChangeJournal;
+import io.distfs.client.journal.ReplayRecord.Adopter;
 import io.distfs.client.journal.ReplayRecord.Change;
 import io.distfs.client.journal.ReplayRecord.Damaged;
 import io.distfs.client.journal.ReplayRecord.Entry;
@@ -14,6 +15,7 @@ import io.distfs.client.meta.MetadataClient;
 import io.distfs.client.namespace.DirtyOutcomes;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.id.SessionId;
 import io.distfs.shared.message.FeatureLevel;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
@@ -22,6 +24,7 @@ import io.distfs.shared.runtime.Scheduler;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,10 +69,11 @@ public final class Replay {
     try {
       Backlog backlog = journal.backlog();
       Set<Step> superseded = new HashSet<>();
+      Backlog rest = backlog;
       if (!backlog.isEmpty()) {
         deliver(backlog, superseded);
+        rest = journal.backlog();
       }
-      Backlog rest = journal.backlog();
       List<Step> lost =
           Step.allOf(rest).stream()
               .filter(step -> !superseded.contains(step) && !isRelocation(step))
@@ -99,8 +103,10 @@ public final class Replay {
     }
     int entries = backlog.all(Entry.class).size();
     try {
-      while (!deliverIn(metadata.sessionForReplay(), superseded)) {
+      Backlog left = backlog;
+      while (!deliverIn(metadata.sessionForReplay(), left, superseded)) {
         LOG.info("the session of the replay has ended; going on in the next");
+        left = journal.backlog();
       }
       LOG.info("replayed a journal of {} entries", entries);
     } catch (FsException e) {
@@ -111,8 +117,8 @@ public final class Replay {
   }
 
   /** False if the session has ended meanwhile. */
-  private boolean deliverIn(MetaSession session, Set<Step> superseded) {
-    Origin origin = journal.backlog().origin();
+  private boolean deliverIn(MetaSession session, Backlog before, Set<Step> superseded) {
+    Origin origin = before.origin();
     if (origin == null) {
       throw new FsException(Errno.EIO, "it is unknown which of them were sent");
     }
@@ -120,10 +126,18 @@ public final class Replay {
       Waiting.until(session.settled());
       boolean isAdopted = !origin.session().equals(session.id());
       if (isAdopted) {
-        adopt(origin, session);
+        adopt(origin, before, session);
+      }
+      Backlog unsent = journal.backlog();
+      if (isAdopted) {
+        if (unsent.wasLocked(origin.session())) {
+          throw new FsException(
+              Errno.ENOLCK, "they may rely on a lock, which another client may have held since");
+        }
+        journal.adopt(session);
       }
       if (session.alive()) {
-        new Delivery(metadata, files.transfer(), session, isAdopted || origin.isChecked())
+        new Delivery(metadata, files, session, unsent, isAdopted || origin.isChecked())
             .run(superseded::add);
       }
     } catch (FsException e) {
@@ -135,20 +149,21 @@ public final class Replay {
   }
 
   /** Removes from the journal what the ended session has committed. */
-  private void adopt(Origin origin, MetaSession session) {
+  private void adopt(Origin origin, Backlog backlog, MetaSession session) {
     if (metadata.askLevel() < FeatureLevel.SAFE_DEFAULTS) {
       throw new FsException(
           Errno.EOPNOTSUPP,
           "session %s has ended, and redoing changes needs feature level %d"
               .formatted(origin.session(), FeatureLevel.SAFE_DEFAULTS));
     }
-    Result.Adopted adopted =
-        (Result.Adopted)
-            metadata.awaitPatiently(
-                session.submitPatiently(
-                    new Mutation.AdoptSession(origin.session(), origin.nonce())),
-                "session " + origin.session() + " was evicted, or has ended too long ago");
-    for (Sent sent : journal.backlog().all(Sent.class)) {
+    journal.addAdopter(session);
+    Result.Adopted adopted = adopt(origin.session(), origin.nonce(), session);
+    for (Adopter earlier : backlog.all(Adopter.class)) {
+      if (!earlier.session().equals(session.id())) {
+        Result.Adopted _ = adopt(earlier.session(), earlier.nonce(), session); // for the inode IDs
+      }
+    }
+    for (Sent sent : backlog.all(Sent.class)) {
       long sequence = sent.sequence();
       boolean isApplied =
           sequence <= adopted.lastApplied() && !adopted.refused().contains(sequence);
@@ -157,10 +172,12 @@ public final class Replay {
           sequence,
           isApplied ? Outcome.of(new Result.None()) : Outcome.refused(Errno.EIO));
     }
-    if (journal.backlog().wasLocked(origin.session())) {
-      throw new FsException(
-          Errno.ENOLCK, "they may rely on a lock, which another client may have held since");
-    }
-    journal.adopt(session);
+  }
+
+  private Result.Adopted adopt(SessionId ended, UUID nonce, MetaSession session) {
+    return (Result.Adopted)
+        metadata.awaitPatiently(
+            session.submitPatiently(new Mutation.AdoptSession(ended, nonce)),
+            "session " + ended + " was evicted, or has ended too long ago");
   }
 }

@@ -16,6 +16,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** One change of a replay, which is applied whole or not at all. Immutable. */
 sealed interface Step {
@@ -24,6 +25,9 @@ sealed interface Step {
 
   /** Its journal entries. */
   List<? extends Entry> entries();
+
+  /** Its subject. */
+  InodeId inode();
 
   /** A change of the write-behind queue. */
   record Queued(Change change) implements Step {
@@ -36,6 +40,11 @@ sealed interface Step {
     public List<Change> entries() {
       return List.of(change);
     }
+
+    @Override
+    public InodeId inode() {
+      return change.after().getFirst().inode();
+    }
   }
 
   /** A fallocate(2) that was not sent. */
@@ -43,6 +52,22 @@ sealed interface Step {
     @Override
     public List<Reservation> entries() {
       return List.of(reservation);
+    }
+
+    @Override
+    public InodeId inode() {
+      return reservation.allocate().inode();
+    }
+
+    /** What is left after so many bytes; null if nothing. */
+    @Nullable Reserved after(long bytes) {
+      Mutation.Allocate all = reservation.allocate();
+      var rest =
+          new Mutation.Allocate(
+              inode(), all.mode(), all.offset() + bytes, all.length() - bytes, 0, all.mtime());
+      return rest.length() == 0
+          ? null
+          : new Reserved(order, new Reservation(reservation.position(), rest));
     }
   }
 
@@ -54,7 +79,8 @@ sealed interface Step {
   record Buffered(long order, List<Chunk> entries) implements Step {
     private static final int CHUNKS_MAX = Extent.BLOCK_BYTES_MAX / StateJournal.CHUNK_BYTES;
 
-    InodeId inode() {
+    @Override
+    public InodeId inode() {
       return entries.getFirst().inode();
     }
 
@@ -66,13 +92,17 @@ sealed interface Step {
       return entries.getFirst().needsMerge();
     }
 
+    /** How far behind what their ranges say the bytes are expected to lie. */
+    long shift() {
+      Append append = entries.getLast().append();
+      return append == null ? 0 : append.offset();
+    }
+
     /** Where the bytes lie in the file; for an append, where they are expected to. */
     List<ByteRange> places() {
-      Append append = entries.getLast().append();
-      long shift = append == null ? 0 : append.offset();
       return entries.stream()
           .flatMap(chunk -> chunk.ranges().stream())
-          .map(range -> new ByteRange(range.offset() + shift, range.length()))
+          .map(range -> new ByteRange(range.offset() + shift(), range.length()))
           .toList();
     }
 

@@ -223,6 +223,13 @@ public class FakeCluster implements ServerCalls {
     }
   }
 
+  /** Frees the files without a name that no session holds, as the leader does. */
+  public void collectOrphans() {
+    synchronized (lock) {
+      Outcome _ = apply(Command.system(new Mutation.CollectOrphans(1024)));
+    }
+  }
+
   /** Locks granted on an inode. */
   public List<HeldLock> locks(InodeId inode) {
     synchronized (lock) {

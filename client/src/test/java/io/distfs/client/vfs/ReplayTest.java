@@ -23,9 +23,11 @@ import io.distfs.shared.fs.FileLock;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.BlockPiece;
 import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Mutation;
+import io.distfs.shared.message.Query;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -38,6 +40,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -46,6 +49,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Acknowledged changes outlive their daemon and their session. */
@@ -53,6 +57,7 @@ final class ReplayTest {
   private static final byte[] SMALL = TestClient.random(1, 100);
   private static final byte[] LARGE = TestClient.random(2, 200_000);
   private static final byte[] OTHER = TestClient.random(3, 50);
+  private static final int RESERVED_BYTES = 100_000;
   private static final Timestamp OLD = new Timestamp(1_000_000_000, 0);
   private static final AttributeChange BACKDATE =
       AttributeChange.ofTimes(null, new AttributeChange.TimeChange.At(OLD));
@@ -297,13 +302,7 @@ final class ReplayTest {
       case REMOVE -> client.vfs.unlink(InodeId.ROOT, FileName.of("old"), Credentials.ROOT);
     }
 
-    survive(
-        End.SESSION,
-        other -> {
-          Vfs.OpenFile file = other.append("old");
-          other.write(file, 0, OTHER);
-          other.vfs.release(file);
-        });
+    survive(End.SESSION, ReplayTest::appendToOld);
 
     assertReadElsewhere(cluster, "old", joined(OTHER, OTHER));
     assertThat(client.vfs.unsavedFiles()).isNotEmpty();
@@ -387,22 +386,133 @@ final class ReplayTest {
     assertThat(rescued()).contains(OTHER);
   }
 
-  @Test
-  void aReservationOutlivesItsDaemon() {
-    Vfs.OpenFile file = client.create("reserved");
-    client.vfs.allocate(file, 0, 0, 1 << 20);
-    survive(End.DAEMON, _ -> {});
+  @ParameterizedTest
+  @EnumSource
+  void aReservationArrives(End end) {
+    Vfs.OpenFile created = client.create("reserved");
+    client.vfs.allocate(created, 0, 0, RESERVED_BYTES);
+    client.write(created, 0, SMALL);
+    Vfs.OpenFile old = client.append("old");
+    client.vfs.allocate(old, 0, 0, RESERVED_BYTES);
+
+    survive(end, _ -> {});
+
+    awaitNoDirtyMark();
     assertNothingIsLost();
-    assertThat(cluster.attributes(file.inode()).size()).isEqualTo(1 << 20);
+    assertReadElsewhere(cluster, "reserved", Arrays.copyOf(SMALL, RESERVED_BYTES));
+    assertReadElsewhere(cluster, "old", Arrays.copyOf(OTHER, RESERVED_BYTES));
+    assertThat(client.vfs.getAttributes(old.inode()).size()).isEqualTo(RESERVED_BYTES);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aReservationThatWasAppliedWithoutAResponseIsNoConflict(End end) {
+    Vfs.OpenFile file = client.append("old");
+    lose(carries(Mutation.Allocate.class), FakeCluster.Fault.LOSE_REPLY);
+    client.vfs.allocate(file, 0, 0, RESERVED_BYTES);
+    await().until(() -> cluster.attributes(file.inode()).size() > OTHER.length);
+
+    survive(end, _ -> {});
+
+    awaitNoDirtyMark();
+    assertNothingIsLost();
+    assertThat(cluster.attributes(file.inode()).size()).isEqualTo(RESERVED_BYTES);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"SESSION", "BOTH"})
+  void aReservationDoesNotExtendWhatAnotherMountHasWritten(End end) {
+    Vfs.OpenFile file = client.append("old");
+    lose(carries(Mutation.Allocate.class), FakeCluster.Fault.LOSE_REQUEST);
+    client.vfs.allocate(file, 0, 0, RESERVED_BYTES);
+
+    survive(end, ReplayTest::appendToOld);
+
+    assertThat(client.vfs.unsavedFiles())
+        .anyMatch(line -> line.startsWith("inode " + file.inode()));
+    assertReadElsewhere(cluster, "old", joined(OTHER, OTHER));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"SESSION, 100", "SESSION, 200000", "BOTH, 100", "BOTH, 200000"})
+  void writesToAnUnlinkedFileAreRescuedAlone(End end, int bytes) throws IOException {
+    Vfs.OpenFile scratch = client.create("scratch");
+    client.vfs.unlink(InodeId.ROOT, FileName.of("scratch"), Credentials.ROOT);
+    client.vfs.syncAll();
+    byte[] written = TestClient.random(4, bytes);
+    client.write(scratch, 0, written);
+    save("closed", SMALL);
+    client.write(client.create("open"), 0, LARGE);
+
+    survive(end, _ -> cluster.collectOrphans());
+
+    assertReadElsewhere(cluster, "closed", SMALL);
+    assertReadElsewhere(cluster, "open", LARGE);
+    assertThat(rescued()).contains(written).doesNotContain(SMALL, LARGE);
   }
 
   @Test
-  void aReservationThatIsNotRedoneIsListedForTheUnmount() {
-    Vfs.OpenFile file = client.create("reserved");
-    client.vfs.allocate(file, 0, 0, 1 << 20);
-    survive(End.BOTH, _ -> {});
-    assertThat(client.vfs.unsavedFiles())
-        .anyMatch(line -> line.startsWith("inode " + file.inode()));
+  void aConflictingWriteStopsTheRedoThoughItsFileIsRemovedLater() {
+    Vfs.OpenFile file = client.append("old");
+    client.write(file, 0, SMALL);
+    client.vfs.flush(file);
+    save("marker", SMALL);
+    client.vfs.unlink(InodeId.ROOT, FileName.of("old"), Credentials.ROOT);
+
+    survive(End.SESSION, ReplayTest::appendToOld);
+
+    assertThat(client.names(InodeId.ROOT)).containsExactly("old");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"SESSION", "BOTH"})
+  void anAdopterThatEndsWithoutAResponsePassesTheInodeIdsOn(End end) {
+    save("new", SMALL);
+    endSessionAndLoseResponse(Mutation.AdoptSession.class);
+    await()
+        .until(() -> cluster.applied().stream().anyMatch(Mutation.AdoptSession.class::isInstance));
+
+    survive(end, _ -> {});
+
+    assertNothingIsLost();
+    assertReadElsewhere(cluster, "new", SMALL);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"SESSION", "BOTH"})
+  void aSecondEndDuringARedoThatSkipsAStepLosesNothing(End end) {
+    InodeId first = save("first", SMALL);
+    var _ = client.vfs.setAttributes(InodeId.ROOT, BACKDATE, Credentials.ROOT);
+    save("second", SMALL);
+    cluster.forgetSessions();
+    InodeId _ = cluster.plant("unrelated");
+    endSessionAndLoseResponse(Mutation.Redo.class);
+    await().ignoreExceptions().until(() -> cluster.attributes(first).size() == SMALL.length);
+
+    survive(end, _ -> {});
+
+    assertNothingIsLost();
+    assertReadElsewhere(cluster, "second", SMALL);
+  }
+
+  @Test
+  void aReplayWaitsForSpaceThatIsBeingFreed() {
+    client.write(client.create("open"), 0, LARGE);
+    AtomicInteger requests = new AtomicInteger();
+    cluster.blocks.full.add(new ServerId(1));
+
+    var _ =
+        succeed(
+            daemon.journal.copy(),
+            message -> {
+              if (message instanceof Query.RoomFor && requests.incrementAndGet() == 2) {
+                cluster.blocks.full.clear();
+              }
+              return false;
+            });
+
+    assertNothingIsLost();
+    assertReadElsewhere(cluster, "open", LARGE);
   }
 
   @Test
@@ -423,7 +533,7 @@ final class ReplayTest {
         new ResumableClient.Reopened(
             new InheritedState(0, List.of()), Map.of(), Map.of(), Set.of());
     MemoryJournal left = daemon.journal.copy();
-    MetaSession session = metadata().session();
+    MetaSession session = metadata().sessionForReplay();
     if (end != End.SESSION) {
       daemon.resumable.leave();
     }
@@ -433,11 +543,7 @@ final class ReplayTest {
       }
       cluster.forgetSessions();
       // The mount must not be back before the other client has acted.
-      lose(
-          message ->
-              message instanceof Command command
-                  && command.mutation() instanceof Mutation.AdoptSession,
-          FakeCluster.Fault.LOSE_REQUEST);
+      lose(carries(Mutation.AdoptSession.class), FakeCluster.Fault.LOSE_REQUEST);
       try (TestClient other = TestClient.library(cluster)) {
         meanwhile.accept(other);
       }
@@ -450,6 +556,23 @@ final class ReplayTest {
     heal();
     await().atMost(LIMIT).pollInterval(Duration.ofMillis(2)).until(metadata().replays()::isOpen);
     return reopened;
+  }
+
+  private void endSessionAndLoseResponse(Class<? extends Mutation> kind) {
+    MetaSession session = metadata().sessionForReplay();
+    lose(carries(kind), FakeCluster.Fault.LOSE_REPLY);
+    cluster.forgetSessions();
+    session.abandon();
+  }
+
+  private static Predicate<Object> carries(Class<? extends Mutation> kind) {
+    return message -> message instanceof Command command && kind.isInstance(command.mutation());
+  }
+
+  private static void appendToOld(TestClient other) {
+    Vfs.OpenFile file = other.append("old");
+    other.write(file, 0, OTHER);
+    other.vfs.release(file);
   }
 
   private ResumableClient.Reopened succeed(MemoryJournal left) {
@@ -493,6 +616,11 @@ final class ReplayTest {
 
   private void awaitRecord(Predicate<StateRecord> wanted) {
     await().until(() -> daemon.journal.records().values().stream().anyMatch(wanted));
+  }
+
+  /** The mark of a file with a reservation goes at the next tick. */
+  private void awaitNoDirtyMark() {
+    await().until(() -> daemon.state().all(StateRecord.Dirty.class).isEmpty());
   }
 
   private ReplayRecord.Change changeOf(Class<? extends Mutation> kind) {

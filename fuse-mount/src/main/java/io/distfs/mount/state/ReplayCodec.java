@@ -7,6 +7,7 @@ import static io.distfs.shared.wire.IdCodec.SESSION;
 import static io.distfs.shared.wire.TimestampCodec.TIME;
 
 import io.distfs.client.journal.ReplayRecord;
+import io.distfs.client.journal.ReplayRecord.Adopter;
 import io.distfs.client.journal.ReplayRecord.Append;
 import io.distfs.client.journal.ReplayRecord.Applied;
 import io.distfs.client.journal.ReplayRecord.Attempt;
@@ -21,6 +22,7 @@ import io.distfs.client.journal.ReplayRecord.Numbers;
 import io.distfs.client.journal.ReplayRecord.Origin;
 import io.distfs.client.journal.ReplayRecord.Reservation;
 import io.distfs.client.journal.ReplayRecord.Sent;
+import io.distfs.client.journal.ReplayRecord.Unlinked;
 import io.distfs.client.journal.StateRecord;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
@@ -111,6 +113,11 @@ final class ReplayCodec implements RecordSlots.Format {
                       io.i32(Attempt::steps),
                       io.flag("isSecond", Attempt::isSecond)))
           .add(12, Damaged.class, io -> new Damaged(io.i64(Damaged::id), io.i64(Damaged::order)))
+          .add(13, Unlinked.class, io -> new Unlinked(io.field(INODE, Unlinked::inode)))
+          .add(
+              14,
+              Adopter.class,
+              io -> new Adopter(io.field(SESSION, Adopter::session), io.uuid(Adopter::nonce)))
           .build();
 
   @Override

@@ -67,7 +67,11 @@ class ReplayRecordsTest {
               new ReplayRecord.Applied(1, INODE), "09 0100000000000000 01 0900000000000000 00"),
           Map.entry(new ReplayRecord.Locked(SESSION, 1), "0a 0500000000000000 0100000000000000"),
           Map.entry(new ReplayRecord.Attempt(1, 2, true), "0b 0100000000000000 02000000 01"),
-          Map.entry(new Damaged(1, 2), "0c 0100000000000000 0200000000000000"));
+          Map.entry(new Damaged(1, 2), "0c 0100000000000000 0200000000000000"),
+          Map.entry(new ReplayRecord.Unlinked(INODE), "0d 0900000000000000"),
+          Map.entry(
+              new ReplayRecord.Adopter(SESSION, new UUID(0, 0)),
+              "0e 0500000000000000 00000000000000000000000000000000"));
 
   private final ByteBuffer memory = ByteBuffer.allocate(1 << 16);
 

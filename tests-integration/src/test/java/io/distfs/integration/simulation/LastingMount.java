@@ -65,7 +65,6 @@ final class LastingMount {
   private int killsInAttempts;
   private int reports;
   private boolean wasRolledBack;
-  private boolean hasLostReservation;
 
   /** The daemon has died during a call. */
   static final class Died extends RuntimeException {
@@ -112,9 +111,6 @@ final class LastingMount {
     public void remove(StateRecord.Key key) {
       passCrashPoint();
       records.remove(key);
-      hasLostReservation |=
-          key.equals(StateRecord.Session.KEY)
-              && records.values().stream().anyMatch(ReplayRecord.Reservation.class::isInstance);
       isInAttempt &= !key.equals(ReplayRecord.Attempt.KEY);
       passCrashPoint();
     }
@@ -171,11 +167,6 @@ final class LastingMount {
   /** Whether a successor has had no journal to replay, or may have given a record up. */
   boolean mayLackRecords() {
     return wasRolledBack || killsInAttempts > 1;
-  }
-
-  /** Whether a session has ended before an fallocate was sent. A redo skips that, and goes on. */
-  boolean hasLostReservation() {
-    return hasLostReservation;
   }
 
   /** Grows with each loss that the mount records. */

@@ -119,7 +119,7 @@ final class Successions {
       throw new Violation(Invariant.DURABILITY, "the lasting mount has lost " + unsaved);
     }
     files.forEach(file -> file.check(unsaved, mayLose));
-    trees.forEach(tree -> tree.check(other, !unsaved.isEmpty(), mayLoseSingleFiles()));
+    trees.forEach(tree -> tree.check(other, !unsaved.isEmpty(), cluster.troubles.mayLackSpace()));
     other.unmount();
   }
 
@@ -148,10 +148,6 @@ final class Successions {
         .toList();
   }
 
-  private boolean mayLoseSingleFiles() {
-    return cluster.troubles.mayLackSpace() || mount.hasLostReservation();
-  }
-
   /** Whether anything so far allows the mount to give up an acknowledged change. */
   private boolean mayLose() {
     boolean mayNotRedo =
@@ -159,7 +155,7 @@ final class Successions {
             || cluster.scenario.steps().stream()
                 .anyMatch(step -> OBSTACLES_TO_REDO.contains(step.action()));
     return mount.mayLackRecords()
-        || mayLoseSingleFiles()
+        || cluster.troubles.mayLackSpace()
         || (mayNotRedo && mount.hasSessionEnded());
   }
 
