@@ -104,7 +104,7 @@ public final class SqliteLocks {
   private boolean hasWalHeader(Handle handle) {
     ByteBuffer header = ByteBuffer.allocate(READ_VERSION_OFFSET + 1);
     handle.descriptor().completeOpen();
-    int _ = files.io().read(handle.descriptor(), 0, header);
+    int _ = files.io().beginRead(handle.descriptor(), 0, header).await();
     return header.slice(0, MAGIC.capacity()).equals(MAGIC)
         && header.get(READ_VERSION_OFFSET) == READ_VERSION_WAL;
   }
