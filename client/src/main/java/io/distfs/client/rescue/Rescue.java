@@ -9,6 +9,7 @@ import io.distfs.shared.error.FsException;
 import io.distfs.shared.error.Reasons;
 import io.distfs.shared.fs.ByteRange;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.libc.Accounts;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Query;
@@ -48,6 +49,7 @@ public final class Rescue {
   private final LossLookup lookup;
   private final RetainedBlocks blocks = new RetainedBlocks();
   private final Queue<Unsent> unsent = new ConcurrentLinkedQueue<>();
+  private volatile boolean isByOwner = Accounts.own() == Accounts.ROOT;
   private volatile CompletableFuture<Void> saved = CompletableFuture.completedFuture(null);
 
   /**
@@ -96,6 +98,11 @@ public final class Rescue {
     this.directories = List.copyOf(directories);
     this.mount = mount;
     this.background = background;
+  }
+
+  /** For a mount that other users cannot enter: they do not get their files from root either. */
+  public void keepFromOwners() {
+    isByOwner = false;
   }
 
   /** The content of the blocks that queued writes reference. */
@@ -181,7 +188,7 @@ public final class Rescue {
         lookup.complete(loss);
       }
       for (Path directory : directories) {
-        if (RescueDirectory.save(directory, mount, loss, deliverable::offer)) {
+        if (RescueDirectory.save(directory, mount, loss, isByOwner, deliverable::offer)) {
           return;
         }
       }

@@ -47,21 +47,25 @@ final class RescueDirectory {
   /**
    * Saves as much as possible below {@code parent}, and logs the result.
    *
+   * @param isByOwner whether each user gets a directory, rather than the daemon's user getting all
    * @return whether everything is saved and fsynced
    */
-  static boolean save(Path parent, String mount, Loss loss, Consumer<SavedContent> onDeliverable) {
+  static boolean save(
+      Path parent,
+      String mount,
+      Loss loss,
+      boolean isByOwner,
+      Consumer<SavedContent> onDeliverable) {
     try {
-      RescueParent prepared = RescueParent.prepare(parent);
+      Path prepared = RescueParent.prepare(parent);
       List<SavedContent> deliverable = new ArrayList<>();
       boolean isWhole = true;
-      for (Loss.Share share : loss.shares(prepared.servesOwners())) {
+      for (Loss.Share share : loss.shares(isByOwner)) {
         RescueTree tree =
-            new RescueTree(
-                create(prepared.path(), "uid" + Integer.toUnsignedString(share.owner())),
-                prepared.isSafe());
+            new RescueTree(create(prepared, "uid" + Integer.toUnsignedString(share.owner())));
         Map<InodeId, RescueTree.Saved> saved = tree.save(loss, share.files());
         tree.write(MANIFEST, JsonText.of(manifest(mount, loss, share, saved)) + "\n");
-        deliverable.addAll(linkDeliverable(prepared.path(), loss, saved));
+        deliverable.addAll(linkDeliverable(prepared, loss, saved));
         tree.handOver(share.owner());
         LOG.error(
             "rescued the unsent content of {} of {} files to {}; see {} there, and docs/operations/recovery.md",
@@ -88,7 +92,8 @@ final class RescueDirectory {
     if (!Files.isDirectory(parent)) {
       return own;
     }
-    try (DirectoryStream<Path> all = Files.newDirectoryStream(parent, PREFIX + "*")) {
+    try (DirectoryStream<Path> all =
+        Files.newDirectoryStream(RescueParent.prepare(parent), PREFIX + "*")) {
       for (Path directory : all) {
         if (Files.getAttribute(directory, "unix:uid", LinkOption.NOFOLLOW_LINKS)
             .equals(Accounts.own())) {

@@ -7,67 +7,63 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * The local directory in which rescue directories are created. Immutable.
- *
- * @param isSafe false if the daemon is root, and another user could replace a directory in it by a
- *     symlink. Root must then neither create paths that users have chosen, nor give files away
+ * The local directory in which rescue directories are created. Root uses only one that no other
+ * user can replace, or a symlink could send its writes, reads and changes of owner anywhere.
+ * Stateless.
  */
-record RescueParent(Path path, boolean isSafe) {
-  private static final Logger LOG = LoggerFactory.getLogger(RescueParent.class);
+final class RescueParent {
   private static final int WRITABLE_BY_OTHERS = 0022;
   private static final int STICKY = 01000;
 
+  private RescueParent() {}
+
   /**
-   * Creates it if need be. Other users can list root's, whatever the umask, to find their files.
+   * Creates it if need be, and returns the path to use. Other users can list root's, whatever the
+   * umask, to find their files.
    */
-  static RescueParent prepare(Path wanted) throws IOException {
+  static Path prepare(Path wanted) throws IOException {
     if (Accounts.own() != Accounts.ROOT) {
-      return new RescueParent(Files.createDirectories(wanted, RescueTree.PRIVATE_DIRECTORY), true);
+      return Files.createDirectories(wanted, RescueTree.PRIVATE_DIRECTORY);
     }
-    RescueParent parent = prepareForRoot(wanted.toAbsolutePath());
-    if (!parent.isSafe) {
-      LOG.warn(
-          "other users can rename directories in or above {}, so only root can read what is rescued there; choose another rescue-directory",
-          wanted);
-    } else if (parent.isPrivateAndDedicated()) { // as 0.4.0 created it
-      openToAll(parent.path);
+    Path parent = resolveForRoot(wanted.toAbsolutePath());
+    if (isPrivateAndDedicated(parent)) { // as 0.4.0 created it
+      openToAll(parent);
     }
     return parent;
   }
 
-  private static RescueParent prepareForRoot(Path wanted) throws IOException {
+  /** From the top down, so that no other user can change a component after its check. */
+  private static Path resolveForRoot(Path wanted) throws IOException {
     Path above = wanted.getParent();
-    if (above == null || Files.exists(wanted)) {
-      Path real = wanted.toRealPath();
-      return new RescueParent(real, onlyRootCanRename(real));
+    Path at =
+        above == null
+            ? wanted
+            : resolveForRoot(above).resolve(wanted.getName(above.getNameCount())).normalize();
+    if (Files.notExists(at, LinkOption.NOFOLLOW_LINKS)) {
+      openToAll(Files.createDirectory(at, RescueTree.PRIVATE_DIRECTORY));
     }
-    RescueParent outer = prepareForRoot(above);
-    Path created =
-        Files.createDirectory(
-            outer.path.resolve(above.relativize(wanted)), RescueTree.PRIVATE_DIRECTORY);
-    if (outer.isSafe) {
-      openToAll(created);
+    // In a user namespace, the host's root has another number.
+    int owner = attribute(at, "unix:uid");
+    boolean isRoots = owner == Accounts.ROOT || owner == attribute(Path.of("/"), "unix:uid");
+    if (isRoots && Files.isSymbolicLink(at)) {
+      var _ = at.toRealPath(); // fails for a loop
+      return resolveForRoot(at.resolveSibling(Files.readSymbolicLink(at)));
     }
-    return new RescueParent(created, outer.isSafe);
+    int mode = attribute(at, "unix:mode");
+    if (!isRoots || ((mode & WRITABLE_BY_OTHERS) != 0 && (mode & STICKY) == 0)) {
+      throw new IOException("users other than root can change " + at);
+    }
+    return at;
   }
 
-  private static boolean onlyRootCanRename(Path real) throws IOException {
-    for (Path at = real; at != null; at = at.getParent()) {
-      int mode = (int) Files.getAttribute(at, "unix:mode", LinkOption.NOFOLLOW_LINKS);
-      int owner = (int) Files.getAttribute(at, "unix:uid", LinkOption.NOFOLLOW_LINKS);
-      if (owner != Accounts.ROOT || ((mode & WRITABLE_BY_OTHERS) != 0 && (mode & STICKY) == 0)) {
-        return false;
-      }
-    }
-    return true;
+  private static int attribute(Path path, String name) throws IOException {
+    return (int) Files.getAttribute(path, name, LinkOption.NOFOLLOW_LINKS);
   }
 
   /** A directory that also serves another purpose keeps its mode. */
-  private boolean isPrivateAndDedicated() throws IOException {
+  private static boolean isPrivateAndDedicated(Path path) throws IOException {
     if (!Files.getPosixFilePermissions(path).equals(RescueTree.PRIVATE_DIRECTORY.value())) {
       return false;
     }
@@ -81,10 +77,5 @@ record RescueParent(Path path, boolean isSafe) {
 
   private static void openToAll(Path directory) throws IOException {
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
-  }
-
-  /** Whether each user gets a directory, rather than the daemon's user getting all. */
-  boolean servesOwners() {
-    return isSafe && Accounts.own() == Accounts.ROOT;
   }
 }

@@ -53,7 +53,6 @@ final class RescueTree {
   private static final int NAME_CHARS_MAX = 200;
 
   private final Path root;
-  private final boolean usesPaths;
 
   /** The root first. */
   private final Set<Path> directories = new LinkedHashSet<>();
@@ -67,13 +66,8 @@ final class RescueTree {
    */
   record Saved(Path file, String printable) {}
 
-  /**
-   * In a new directory of mode 0700.
-   *
-   * @param usesPaths false to leave all files unplaced
-   */
-  RescueTree(Path root, boolean usesPaths) {
-    this.usesPaths = usesPaths;
+  /** In a new directory of mode 0700. */
+  RescueTree(Path root) {
     this.root = root;
     directories.add(root);
   }
@@ -142,7 +136,7 @@ final class RescueTree {
 
   private Saved place(Loss loss, InodeId inode) throws IOException {
     FileName kind = FileName.of(loss.content(inode).isComplete() ? "complete" : "partial");
-    List<FileName> path = usesPaths ? loss.place(inode) : null;
+    List<FileName> path = loss.place(inode);
     if (path != null && path.stream().mapToInt(name -> name.length() + 1).sum() <= PATH_BYTES_MAX) {
       try {
         return create(Stream.concat(Stream.of(kind), path.stream()).toList());

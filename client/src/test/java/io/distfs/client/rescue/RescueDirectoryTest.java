@@ -132,7 +132,7 @@ class RescueDirectoryTest {
   }
 
   private Path save() throws IOException {
-    assertThat(RescueDirectory.save(parent, "test", loss, _ -> {})).isTrue();
+    assertThat(RescueDirectory.save(parent, "test", loss, false, _ -> {})).isTrue();
     try (Stream<Path> all = Files.list(parent)) {
       return all.findFirst().orElseThrow();
     }

@@ -67,26 +67,56 @@ class RescueOwnersIT {
   }
 
   @Test
-  void rootGivesNothingAwayWhereAUserCouldSwapItsDirectory() throws Exception {
-    Files.setAttribute(top, "unix:uid", BOB);
+  void rootSkipsEveryDirectoryThatAUserCouldReplace() throws Exception {
+    Path bobs = Files.createDirectory(top.resolve("bobs"));
+    Files.setAttribute(bobs, "unix:uid", BOB);
+    Path open = Files.createDirectory(top.resolve("open"));
+    setMode(open, "rwxrwxrwx");
+    Path roots = Files.createDirectory(top.resolve("roots"));
+    Path replaceable = Files.createSymbolicLink(bobs.resolve("link"), roots);
 
-    rescue(top);
+    rescue(
+        bobs,
+        open.resolve("new"),
+        replaceable,
+        Files.createSymbolicLink(top.resolve("chain"), replaceable),
+        Files.createSymbolicLink(top.resolve("loop"), Path.of("loop")),
+        Files.createSymbolicLink(top.resolve("link"), Path.of("roots/..")).resolve("safe"));
+
+    assertThat(bobs.toFile().list()).containsExactly("link");
+    assertThat(open).isEmptyDirectory();
+    assertThat(roots).isEmptyDirectory();
+    assertThat(readableBy(ALICE)).containsPattern("/safe/.*/complete/diary:data");
+  }
+
+  @Test
+  void aMountThatOnlyRootMayUseGivesNothingAway() throws Exception {
+    Rescue rescue = rescueTo(top);
+    rescue.keepFromOwners();
+
+    lose(rescue);
 
     assertThat(readableBy(ALICE)).doesNotContain("diary");
-    assertThat(readableBy(Accounts.ROOT)).contains("/unplaced/complete/61000-diary:data");
+    assertThat(readableBy(Accounts.ROOT)).contains("/complete/diary:data");
+  }
+
+  private static void rescue(Path... parents) {
+    lose(rescueTo(parents));
+  }
+
+  private static Rescue rescueTo(Path... parents) {
+    return new Rescue(
+        List.of(parents),
+        "test",
+        Runnable::run,
+        new LossLedger(StateJournal.NONE),
+        query -> {
+          throw new AssertionError(query);
+        });
   }
 
   /** Each file has its owner's ID as its inode ID. */
-  private static void rescue(Path parent) {
-    Rescue rescue =
-        new Rescue(
-            List.of(parent),
-            "test",
-            Runnable::run,
-            new LossLedger(StateJournal.NONE),
-            query -> {
-              throw new AssertionError(query);
-            });
+  private static void lose(Rescue rescue) {
     Map<InodeId, Footprint.Entry> names = new HashMap<>();
     Map.of(ALICE, "diary", BOB, "taxes")
         .forEach(
