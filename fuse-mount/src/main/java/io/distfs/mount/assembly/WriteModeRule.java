@@ -39,12 +39,15 @@ record WriteModeRule(MountSettings settings, Host host, boolean hasKeeper) {
     }
   }
 
-  /** On older kernels fuseblk holds only umount(2), which matters only with write-behind. */
+  /**
+   * On older kernels fuseblk holds only umount(2), and a frozen container would hold every sync(2)
+   * on its host. Only write-behind is worth either.
+   */
   boolean prefersBlockDevice() {
     return host.isRoot()
         && isDirect()
         && !settings.options().avoidsBlockDevice()
-        && (host.sendsSyncfsToFuseblk() || configured().orElse(false));
+        && ((host.sendsSyncfsToFuseblk() && !host.isInContainer()) || configured().orElse(false));
   }
 
   /**

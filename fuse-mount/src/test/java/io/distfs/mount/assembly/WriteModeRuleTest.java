@@ -61,6 +61,13 @@ final class WriteModeRuleTest {
     assertThat(rule("write-behind=true", host).prefersBlockDevice()).isTrue();
   }
 
+  @Test
+  void aContainerGetsABlockDeviceOnlyForConfiguredWriteBehind() {
+    Host host = new Host(true, true, SAFE.kernel());
+    assertThat(rule("", host).prefersBlockDevice()).isFalse();
+    assertThat(rule("write-behind=true", host).prefersBlockDevice()).isTrue();
+  }
+
   @ParameterizedTest
   @CsvSource({
     "false, false, direct, true, true, root",
