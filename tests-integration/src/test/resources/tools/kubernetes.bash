@@ -37,8 +37,9 @@ END
 # Without the sidecars, whose images cannot be pulled.
 release() { # install|upgrade OPTION...
   local -a values=(--reset-then-reuse-values)
+  # The node is a PID namespace, where a mount does not write behind by default.
   [[ $1 != install ]] || values=("--set="{image.repository=localhost/distfs,servers.onePerNode=false,servers.config.capacity=4GiB}
-    "--set="controller.sidecars.{provisioner,resizer}=)
+    "--set="controller.sidecars.{provisioner,resizer}= "--set=mount.config.write-behind=true")
   helm "$1" distfs "$CHART" "${values[@]}" --wait --timeout 10m "${@:2}"
 }
 
@@ -105,6 +106,9 @@ add_store() { # OPTION...
 restore_volumes() { # ID
   eval "id=$1; $(sed -n '/^ *for volume in/,/^ *done$/p' docs/guide/kubernetes.md)"
 }
+
+# Of the mount pod that runs now.
+has_mode() { await eval "logs mount | grep 'write-behind is $1'"; }
 
 intact() { timeout 300 kubectl exec "$1" -- sh -c 'seq 500000 | cmp - /data/kept'; }
 

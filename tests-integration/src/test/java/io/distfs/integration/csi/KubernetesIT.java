@@ -42,6 +42,7 @@ final class KubernetesIT {
     image = packages.image();
     cluster = new OneNodeKubernetes(cluster.directory(), packages.chart());
     install(packages.chart(), image);
+    cluster.run("has_mode on; findmnt -t fuseblk.distfs /var/lib/distfs-csi/root");
   }
 
   private static void install(Path chart, Path itsImage) throws IOException {
@@ -231,6 +232,7 @@ final class KubernetesIT {
                 advances
                 release upgrade --set mount.config.blok-cache=null
                 await eval '(($(pod mount name | wc -w) == 1))'
+                has_mode on
                 kill -KILL "$(kubectl exec ds/distfs-mount -- cat /tmp/serving)"
                 advances
                 finish_writer
@@ -268,7 +270,18 @@ final class KubernetesIT {
   @Test
   void aReinstallFindsTheFiles() {
     assertThat(
-            cluster.run("uninstall; release install; start_pod example; intact example; healthy"))
+            cluster.run(
+                """
+                uninstall
+                release install --set mount.config.write-behind=auto
+                start_pod example
+                has_mode off
+                kubectl exec example -- sh -c 'echo closed >/data/synchronous'
+                intact example
+                release upgrade --set mount.config.write-behind=true
+                await eval '(($(pod mount name | wc -w) == 1))'
+                healthy
+                """))
         .contains("3 alive of 3");
   }
 

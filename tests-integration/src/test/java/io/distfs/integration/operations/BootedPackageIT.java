@@ -83,13 +83,19 @@ class BootedPackageIT {
     assertThat(system.run(mount)).isNotEqualTo(mountBefore);
     system.run(underOpenFiles("systemctl reload distfs-mount@mnt-distfs"));
     system.run(underOpenFiles("systemctl restart distfs-mount@mnt-distfs"));
-    system.run(underOpenFiles("echo unsent >/mnt/distfs/closed && kill -KILL $(" + mount + ")"));
-    system.run("grep -x unsent /srv/boot/closed");
+    system.run(underOpenFiles("echo sent >/mnt/distfs/closed && kill -KILL $(" + mount + ")"));
+    system.run("grep -x sent /srv/boot/closed");
+    // The system is a PID namespace, where a mount does not write behind by default.
+    system.run("echo 'write-behind: true' >>/etc/distfs/mount.yaml");
+    system.run("systemctl start distfs-mount@mnt-distfs"); // waits for the recovery
+    system.run("systemctl reload distfs-mount@mnt-distfs");
+    system.run(underOpenFiles("echo unsent >/mnt/distfs/behind && kill -KILL $(" + mount + ")"));
+    system.run("grep -x unsent /srv/boot/behind && systemctl start distfs-mount@mnt-distfs");
     system.run(
         underOpenFiles(
             "echo 'bogus: 1' >>/etc/distfs/mount.yaml && ! systemctl reload distfs-mount@mnt-distfs && sed -i '$d' /etc/distfs/mount.yaml"));
     assertThat(system.run("journalctl -u distfs-mount@mnt-distfs"))
-        .contains("status=36", "unknown key 'bogus'");
+        .contains("status=36", "unknown key 'bogus'", "write-behind is off", "write-behind is on");
     system.run(SAME + "/mnt/distfs/doc");
     system.run("cp -a /etc /mnt/distfs/ && diff -r --no-dereference /etc /srv/boot/etc");
     system.run("systemctl restart distfs-mount@mnt-distfs && " + SAME + "/mnt/distfs/doc");
