@@ -34,7 +34,7 @@ await_death() {
 # Ends this process once a successor serves, since that has a keeper of its own. A start may fail for a while, as when
 # memory is short or a package is being replaced. Programs block meanwhile, so the pauses add up to only two minutes.
 restart() {
-  local pause line status has_ended=
+  local pause line status limit has_ended=
   for pause in 0 0.2 1 2 4 8 15 15 15 15 15 15 15; do
     if [[ $pause != 0 ]]; then
       sleep "$pause"
@@ -47,11 +47,12 @@ restart() {
       [[ ! -w $log ]] || exec 2>>"$log"
       exec "${successor[@]}" </dev/null 3>&4 4>&5 5>&- 6>&- 7>&-
     )
-    status=0
+    status=0 limit=(-t 120)
     until ((status)); do
-      IFS= read -rt 120 line <&7 || status=$?
+      IFS= read -r "${limit[@]}" line <&7 || status=$?
       [[ $line != distfs-mount-is-ready ]] || exit
       [[ $line != distfs-mount-has-ended ]] || has_ended=yes
+      [[ $line != distfs-mount-is-flushing ]] || limit=()
     done
     if ((status > 128)); then # it may be waiting for a file on this very mount
       kill -KILL $!
@@ -59,7 +60,11 @@ restart() {
       exit
     fi
     wait $!
-    case $? in 0 | 35 | 36 | 130 | 143) return ;; esac # unmounted, refused, or told to stop
+    case $? in
+      0 | 35 | 36) return ;; # unmounted or refused
+      # Told to stop: the next successor finds the mount ended, and only saves its unsent changes.
+      130 | 143) [[ $restarts == ALWAYS ]] && echo 1 >&6 || return ;;
+    esac
     [[ -z $has_ended ]] || return
   done
 }

@@ -152,6 +152,11 @@ public final class ResumableClient {
     metadata.transfer().inheritScope(scope);
   }
 
+  /** Has root keep all rescued files, instead of giving them to their owners. */
+  public void keepRescuedFiles() {
+    parts.files().rescue().keepFromOwners();
+  }
+
   /** The filesystem and its probe. */
   public DistfsClient.Monitored monitored() {
     return monitored;

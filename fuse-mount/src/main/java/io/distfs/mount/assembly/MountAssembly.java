@@ -28,6 +28,7 @@ import io.distfs.mount.point.Unmounter;
 import io.distfs.mount.state.MountIdentity;
 import io.distfs.mount.state.MountState;
 import io.distfs.mount.state.ProcessIdentity;
+import io.distfs.mount.takeover.EndedMounts;
 import io.distfs.mount.takeover.Predecessor;
 import io.distfs.mount.takeover.Supervision;
 import io.distfs.mount.takeover.Tenure;
@@ -100,10 +101,10 @@ public final class MountAssembly {
                 sizes.bulkConnectionsMax(),
                 ByteSize.about(sizes.prefetchBytesMax()),
                 sizes.fuseWorkersBusyMax()));
+    EndedMounts ended = SuccessorAssembly.endedMounts(settings, machine, supervision);
     Predecessor predecessor =
         supervision.invocation().takesOver()
-            ? Predecessor.find(
-                settings.mountPoint(), supervision, settings.config().get(MountKeys.WAIT))
+            ? Predecessor.find(settings.mountPoint(), ended, settings.config().get(MountKeys.WAIT))
             : null;
     if (predecessor != null) {
       recorder.recordIn(predecessor.state());
@@ -111,6 +112,7 @@ public final class MountAssembly {
     }
     Path point = MountPoint.prepare(settings.mountPoint(), settings.options().nonEmpty()).path();
     requireOutside(point, settings.embedded());
+    ended.finishKept();
     boolean isDirect = settings.config().get(MountKeys.ADAPTER) == AdapterKind.DIRECT;
     MountState state = isDirect && settings.embedded() == null ? createState() : null;
     if (state != null) {
@@ -170,6 +172,7 @@ public final class MountAssembly {
               journal,
               onWait);
     }
+    restrictRescue(client, settings);
     return withServers(
         effective,
         plan,
@@ -187,12 +190,14 @@ public final class MountAssembly {
             embedded.listen(),
             cause -> embeddedFailed(embedded.data(), plan.point, cause));
     try {
-      DistfsClient.Monitored client =
-          DistfsClient.connectMonitored(
+      ResumableClient client =
+          ResumableClient.connect(
               clientSettings(settings, plan.point, plan.mode),
+              StateJournal.NONE,
               settings.config().get(MountKeys.OPERATION_DEADLINE),
               LOG::debug);
-      return withServers(settings, plan, new Backend(client, server, null));
+      restrictRescue(client, settings);
+      return withServers(settings, plan, new Backend(client.monitored(), server, null));
     } catch (RuntimeException e) {
       server.close();
       throw e;
@@ -415,6 +420,13 @@ public final class MountAssembly {
         .withWriteBehindUntilClose(!settings.options().isSynchronous())
         .withSoft(settings.options().soft())
         .withRescueDirectories(RescueDirectories.of(rescue, point, Unmounter.isRoot()));
+  }
+
+  /** A user who may not enter the mount must not get its files by a rescue. */
+  static void restrictRescue(ResumableClient client, MountSettings settings) {
+    if (!settings.options().forFuse().contains("allow_other")) {
+      client.keepRescuedFiles();
+    }
   }
 
   private static AccessTimePolicy accessTimes(MountSettings settings) {

@@ -204,6 +204,8 @@ public final class RunningMount {
     if (service != null) {
       service.close();
     }
+    parts.vfs().close(parts.flushTimeout());
+    parts.tenure().release();
     if (quiet || isDisconnected()) {
       parts
           .tenure()
@@ -212,7 +214,6 @@ public final class RunningMount {
     if (quiet) {
       parts.fuse().close(); // else a worker may still use it; the process is about to end
     }
-    parts.vfs().close(parts.flushTimeout());
     List<String> lost = parts.vfs().unsavedFiles();
     for (String line : lost) {
       LOG.error("not saved: {}", line);

@@ -12,6 +12,7 @@ import io.distfs.mount.point.LoopDevice;
 import io.distfs.mount.point.Unmounter;
 import io.distfs.mount.state.MountIdentity;
 import io.distfs.mount.state.MountState;
+import io.distfs.mount.takeover.EndedMounts;
 import io.distfs.mount.takeover.NotTakenOverException;
 import io.distfs.mount.takeover.Predecessor;
 import io.distfs.mount.takeover.Supervision;
@@ -66,12 +67,7 @@ final class SuccessorAssembly {
     WriteMode mode =
         new WriteModeRule(settings, WriteModeRule.Host.current(), supervision.hasKeeper())
             .mode(isFuseblk, !identity.fixed().containsKey(WRITE_MODE_DEFAULT));
-    ResumableClient client =
-        ResumableClient.successor(
-            identity.cluster(),
-            MountAssembly.clientSettings(settings, identity.point(), mode).withMachine(machine),
-            state.records());
-    client.inheritScope(identity.scope());
+    ResumableClient client = client(state, settings, machine, mode);
     Vfs vfs = MountAssembly.frontOf(settings, client.monitored());
     MountMonitoring monitoring =
         MountAssembly.monitoring(null, client.monitored().probe(), mode, null);
@@ -106,6 +102,28 @@ final class SuccessorAssembly {
             monitoring,
             tenure,
             () -> predecessor.confirm(reopened.files().size())));
+  }
+
+  static EndedMounts endedMounts(
+      MountSettings settings, @Nullable Machine machine, Supervision supervision) {
+    WriteMode mode = new WriteMode(true, "it serves no calls");
+    return new EndedMounts(
+        supervision,
+        state -> client(state, settings, machine, mode),
+        settings.config().get(MountKeys.OPERATION_DEADLINE));
+  }
+
+  private static ResumableClient client(
+      MountState state, MountSettings settings, @Nullable Machine machine, WriteMode mode) {
+    MountIdentity identity = state.identity();
+    ResumableClient client =
+        ResumableClient.successor(
+            identity.cluster(),
+            MountAssembly.clientSettings(settings, identity.point(), mode).withMachine(machine),
+            state.records());
+    client.inheritScope(identity.scope());
+    MountAssembly.restrictRescue(client, settings);
+    return client;
   }
 
   /** The settings that the kernel or the session depend on. */

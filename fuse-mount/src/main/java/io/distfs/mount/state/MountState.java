@@ -2,6 +2,7 @@ package io.distfs.mount.state;
 
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -256,9 +257,10 @@ public final class MountState {
     return true;
   }
 
-  /** The mount is ending: no daemon may continue it. */
-  public void end() {
-    WORD.setVolatile(memory, ENDED, 1L);
+  /** The mount is ending: no daemon may serve it again. Returns how many owners have said so. */
+  @CanIgnoreReturnValue
+  public long end() {
+    return (long) WORD.getAndAdd(memory, ENDED, 1L) + 1;
   }
 
   public boolean hasEnded() {

@@ -1,7 +1,6 @@
 package io.distfs.mount.takeover;
 
 import io.distfs.client.journal.InheritedState;
-import io.distfs.client.journal.StateRecord;
 import io.distfs.client.vfs.ResumableClient;
 import io.distfs.mount.state.MountState;
 import io.distfs.mount.state.ProcessIdentity;
@@ -20,52 +19,25 @@ record DeadPredecessor(int device, MountState state, ProcessIdentity owner) impl
    *
    * @throws FsException if it cannot be continued; the keeper then lets go, and calls get ENOTCONN
    */
-  static @Nullable DeadPredecessor of(Descriptors descriptors, Supervision supervision) {
-    try {
-      MountState state = descriptors.openState();
-      ProcessIdentity owner = state.owner();
-      if (state.hasEnded() || !descriptors.isConnected()) {
-        logLosses(state);
-        abandon(descriptors, supervision);
-        return null;
-      }
-      if (owner.isAlive()) {
-        throw new NotTakenOverException(owner);
-      }
-      var _ = state.records().load();
-      if (!owner.equals(ProcessIdentity.NONE) && !state.admitsDeath(owner, System.nanoTime())) {
-        logLosses(state);
-        throw new FsException(
-            Errno.EIO,
-            "the daemon has died "
-                + MountState.DEATHS_MAX
-                + " times within a minute; find the cause in the logs, and mount again");
-      }
-      return new DeadPredecessor(descriptors.device(), state, owner);
-    } catch (FsException e) {
-      abandon(descriptors, supervision);
-      throw e;
+  static @Nullable DeadPredecessor of(Descriptors descriptors, EndedMounts ended) {
+    MountState state = ended.open(descriptors);
+    ProcessIdentity owner = state.owner();
+    if (state.hasEnded() || !descriptors.isConnected()) {
+      ended.finish(descriptors, state);
+      return null;
     }
-  }
-
-  private static void logLosses(MountState state) {
-    for (StateRecord record : state.records().load()) {
-      switch (record) {
-        case StateRecord.Dirty dirty ->
-            LOG.error("not saved: the last changes of inode {}", dirty.inode());
-        case StateRecord.UnsavedLine line -> LOG.error("not saved: {}", line.text());
-        default -> {}
-      }
+    if (owner.isAlive()) {
+      throw new NotTakenOverException(owner);
     }
-  }
-
-  private static void abandon(Descriptors descriptors, Supervision supervision) {
-    DescriptorStore store = supervision.store();
-    if (store != null) {
-      store.drop(descriptors);
+    if (!owner.equals(ProcessIdentity.NONE) && !state.admitsDeath(owner, System.nanoTime())) {
+      ended.finish(descriptors, state);
+      throw new FsException(
+          Errno.EIO,
+          "the daemon has died "
+              + MountState.DEATHS_MAX
+              + " times within a minute; find the cause in the logs, and mount again");
     }
-    descriptors.close();
-    supervision.invocation().reportEnd();
+    return new DeadPredecessor(descriptors.device(), state, owner);
   }
 
   @Override

@@ -8,7 +8,7 @@ interface DescriptorStore {
   /** The mount ends: it closes them. */
   void drop(Descriptors descriptors);
 
-  /** Another daemon has taken over: this one no longer touches the descriptors. */
+  /** This daemon does not store the descriptors again. */
   default void leave() {}
 
   /** Whether it holds them now, as far as can be known. */

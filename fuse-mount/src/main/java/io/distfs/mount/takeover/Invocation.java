@@ -103,6 +103,13 @@ public final class Invocation {
     }
   }
 
+  /** Tells that watchdog that this process is not stuck, however long it takes from now on. */
+  void reportFlush() {
+    if (isByWatchdog()) {
+      System.out.println("distfs-mount-is-flushing");
+    }
+  }
+
   /** Whether it is to continue the mount, if one exists. */
   public boolean takesOver() {
     return arguments.contains(TAKE_OVER);

@@ -1,6 +1,7 @@
 package io.distfs.mount.takeover;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.distfs.mount.point.LoopDevice;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import java.io.IOException;
@@ -33,6 +34,7 @@ public final class KeeperService {
         throw new FsException(Errno.EBUSY, "a keeper already listens at " + socket);
       }
     }
+    LoopDevice.holdMountNamespace();
     new MessageListener(socket).start("the daemon", new KeeperService()::serve);
   }
 

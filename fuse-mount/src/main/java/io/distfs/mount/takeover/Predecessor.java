@@ -18,14 +18,15 @@ public sealed interface Predecessor permits LivePredecessor, DeadPredecessor {
    *
    * @return null if there is nothing to continue, and the caller is to mount
    */
-  static @Nullable Predecessor find(Path point, Supervision supervision, Duration wait) {
+  static @Nullable Predecessor find(Path point, EndedMounts ended, Duration wait) {
+    Supervision supervision = ended.supervision();
     MessageChannel parent = supervision.invocation().predecessor();
     if (parent != null) {
       return LivePredecessor.greet(parent, wait);
     }
     Descriptors passed = supervision.invocation().descriptors();
     if (passed != null) {
-      Predecessor dead = DeadPredecessor.of(passed, supervision);
+      Predecessor dead = DeadPredecessor.of(passed, ended);
       if (dead == null) {
         throw new NotTakenOverException(point + " was unmounted");
       }
@@ -36,13 +37,14 @@ public sealed interface Predecessor permits LivePredecessor, DeadPredecessor {
     if (daemon != null) {
       return LivePredecessor.greet(daemon, wait);
     }
-    Descriptors kept = supervision.store() instanceof SocketStore keeper ? keeper.fetch() : null;
-    Predecessor dead = kept == null ? null : DeadPredecessor.of(kept, supervision);
+    Descriptors kept = supervision.fetchKept();
+    Predecessor dead = kept == null ? null : DeadPredecessor.of(kept, ended);
     if (kept != null && dead != null) {
       if (mount != null && mount.device().equals(dead.state().identity().device())) {
         return dead;
       }
-      kept.close(); // only bind mounts are left of it, and the caller counts on this path
+      // Only bind mounts are left of it, and the caller counts on this path.
+      ended.finish(kept, dead.state());
     }
     return awaitDaemon(point, wait);
   }

@@ -73,6 +73,11 @@ public final class Supervision {
     return store;
   }
 
+  /** What a separate keeper holds for the mount point; null if nothing. */
+  @Nullable Descriptors fetchKept() {
+    return store instanceof SocketStore separate ? separate.fetch() : null;
+  }
+
   /** A daemon that a watchdog has started only fills in until the supervisor starts its own. */
   boolean leavesOnSignal() {
     return keeper.socket() != null || (inForeground && invocation.isInterim());

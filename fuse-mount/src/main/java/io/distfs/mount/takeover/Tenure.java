@@ -174,14 +174,21 @@ public final class Tenure {
           mount.state().end();
         }
         if (store != null) {
-          store.drop(transferable().descriptors());
+          store.leave(); // a new mount may take this one's place there
         }
-        watch.release();
       }
       return phase == Phase.ENDING;
     } finally {
       lock.unlock();
     }
+  }
+
+  /** After the last flush. Until then, the keeper has a successor finish it if this one dies. */
+  public void release() {
+    if (store != null) {
+      store.drop(transferable().descriptors());
+    }
+    watch.release();
   }
 
   /** The connection is over, or is watched by a successor's watchdog. */

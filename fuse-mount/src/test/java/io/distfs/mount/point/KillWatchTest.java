@@ -97,6 +97,30 @@ class KillWatchTest {
   }
 
   @Test
+  void aSuccessorThatIsToldToStopIsFollowedByOneOnTheAbortedConnection() throws Exception {
+    Path abort = Files.createFile(folder.resolve("abort"));
+    Process killed = new ProcessBuilder("python3", "-c", HALF_GONE).start();
+    int descriptor = FileDescriptors.open(Path.of("/dev/null"));
+    String script =
+        "[ -s $0 ] || exit 143; kill -KILL %d; echo flushed >>$0; echo distfs-mount-is-ready"
+            .formatted(killed.pid());
+    var plan =
+        new KillWatch.Plan(
+            KillWatch.Restarts.ALWAYS,
+            List.of("sh", "-c", script, abort.toString()),
+            List.of(descriptor, descriptor),
+            null,
+            List.of());
+    try (KillWatch watch = KillWatch.watch(killed.pid(), abort, plan)) {
+      awaitEnd(watch);
+      assertThat(abort).hasContent("1\nflushed");
+    } finally {
+      killed.destroyForcibly();
+      FileDescriptors.close(descriptor);
+    }
+  }
+
+  @Test
   void itEndsWithTheMountAndNotByASignalBefore() throws Exception {
     Path abort = Files.createFile(folder.resolve("abort"));
     KillWatch watch = KillWatch.watch(ProcessHandle.current().pid(), abort, KillWatch.Plan.ABORT);

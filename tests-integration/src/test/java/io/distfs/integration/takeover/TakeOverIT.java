@@ -109,7 +109,7 @@ final class TakeOverIT {
           held() { (($(grep -c 'holds the mount' $D/mount.log) >= $1)); }
           daemon() {
             local before=$(<$D/mount.pid)
-            distfs-mount $M -f --take-over --servers $servers -o keeper=$D/keeper,write-behind=true,local-reads=false --pid-file $D/mount.pid --log-file $D/mount.log &>/dev/null &
+            distfs-mount $M -f --take-over --servers $servers -o suid,dev,keeper=$D/keeper,write-behind=true,local-reads=false --pid-file $D/mount.pid --log-file $D/mount.log &>/dev/null &
             daemon=$!
             await replaced $before
           }
