@@ -67,7 +67,7 @@ record PermittedRead(BlockRead stored, Ticket.@Nullable Slice slice, int from, i
     return FrameRange.covering(slice.block(), slice.frames(), slice.offset() + from, to - from);
   }
 
-  boolean decodes() {
+  private boolean decodes() {
     return slice != null && slice.frames().isCompressed();
   }
 

@@ -11,13 +11,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes the response to a read of stored bytes through a function, on the thread that has read
- * them.
+ * Passes the response to a read of stored bytes through a function.
  *
  * @param responseBytes how long the new response is, for its reservation
- * @param copies whether that lies on the heap, even if the stored bytes are mapped
  */
-record SliceResponder(Responder target, int responseBytes, boolean copies, Transform transform)
+record SliceResponder(Responder target, int responseBytes, Transform transform)
     implements ForwardingResponder {
 
   /** A header, and views that stay valid as long as the stored bytes do. */
@@ -34,7 +32,7 @@ record SliceResponder(Responder target, int responseBytes, boolean copies, Trans
     Response response;
     try {
       response = transform.apply(new Response(header, List.of(payload.views())));
-    } catch (RuntimeException | InternalError e) {
+    } catch (RuntimeException e) {
       payload.close();
       ErrorResponses.send("a read of slices", target, e);
       return;
@@ -44,8 +42,8 @@ record SliceResponder(Responder target, int responseBytes, boolean copies, Trans
   }
 
   @Override
-  public boolean reserve(int bytes, boolean isMapped, Runnable retry) {
-    return target.reserve(Math.max(bytes, responseBytes), isMapped && !copies, retry);
+  public boolean reserve(int bytes, Runnable retry) {
+    return target.reserve(Math.max(bytes, responseBytes), retry);
   }
 
   @Override

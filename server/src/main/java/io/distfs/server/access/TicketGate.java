@@ -76,9 +76,8 @@ public record TicketGate(Tickets tickets, Denials denials) {
   private static <R> Call<R> through(
       Call<R> call, List<PermittedRead> reads, SliceResponder.Transform transform) {
     int bytes = reads.stream().mapToInt(PermittedRead::length).sum();
-    boolean copies = reads.stream().anyMatch(PermittedRead::decodes);
     return new Call<>(
-        call.rpc(), call.request(), new SliceResponder(call.responder(), bytes, copies, transform));
+        call.rpc(), call.request(), new SliceResponder(call.responder(), bytes, transform));
   }
 
   private static SliceResponder.Response respond(

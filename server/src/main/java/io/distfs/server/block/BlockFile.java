@@ -9,10 +9,10 @@ import io.distfs.server.block.format.LittleEndian;
 import io.distfs.server.block.format.SlotCodec;
 import io.distfs.server.block.format.SlotHeader;
 import io.distfs.server.block.medium.BlockFileMedium;
-import io.distfs.server.block.medium.DataRange;
 import io.distfs.server.block.space.UnitAllocator;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
+import io.distfs.shared.id.BlockId;
 import io.distfs.shared.runtime.Scheduler;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
@@ -138,19 +138,6 @@ final class BlockFile {
 
   BlockFileMedium medium() {
     return medium;
-  }
-
-  /**
-   * A range of data, as {@link BlockFileMedium#range}.
-   *
-   * @throws FsException EIO when it cannot be read
-   */
-  DataRange range(long offset, int bytes, boolean load) {
-    try {
-      return medium.range(offset, bytes, load);
-    } catch (IOException e) {
-      throw deviceFailed(offset, e);
-    }
   }
 
   /**
@@ -325,6 +312,7 @@ final class BlockFile {
   void commit(
       SlotHeader header, int[] checksums, ForceRequest request, @Nullable FsyncBatch batch) {
     requireWritable();
+    context.recent().invalidate(new BlockId(header.block()));
     clean.clear();
     storeChecksums(header.unit(), checksums);
     byte[] slot = new byte[SlotCodec.SLOT_BYTES];

@@ -4,17 +4,21 @@ import io.distfs.server.block.format.Crc;
 import io.distfs.server.block.format.Geometry;
 import io.distfs.server.block.format.SlotHeader;
 import io.distfs.server.block.medium.DataRange;
+import io.distfs.server.block.medium.ReadBatch;
 import io.distfs.server.block.space.BlockIndex;
 import io.distfs.server.block.space.BlockLocation;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Checksums;
 import io.distfs.shared.id.BlockId;
+import io.distfs.shared.message.BlockRead;
 import io.distfs.shared.runtime.Scheduler;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Reads and verifies blocks. Thread-safe.
@@ -25,22 +29,24 @@ import java.util.function.Function;
  *
  * <p>Verified means: the header is that block's, the stored checksums are those the header sums up
  * (else they may be left from an earlier block at this place, and so may the data), and the data
- * matches them.
+ * matches them. For {@link RecentBlocks}, the first two are not checked again.
  */
 final class BlockReads {
   private final BlockIndex index;
   private final BlockFiles files;
+  private final RecentBlocks recent;
   private final BlockCounters counters;
 
-  BlockReads(BlockIndex index, BlockFiles files, BlockCounters counters) {
+  BlockReads(BlockIndex index, BlockFiles files, RecentBlocks recent, BlockCounters counters) {
     this.index = index;
     this.files = files;
+    this.recent = recent;
     this.counters = counters;
   }
 
   /** Reads of the same blocks whose mismatches are not held against the disk. */
   BlockReads uncounted() {
-    return new BlockReads(index, files, new BlockCounters());
+    return new BlockReads(index, files, recent, new BlockCounters());
   }
 
   /** A block held still. */
@@ -99,9 +105,74 @@ final class BlockReads {
         });
   }
 
-  /** A pinned range; the caller closes it. */
-  PinnedBlock read(BlockId block, int offset, int length, boolean verified) {
-    return followingMoves(block, held -> readOnce(held, offset, length, verified));
+  /** A verified range; the caller closes it. */
+  BlockData read(BlockId block, int offset, int length) {
+    return followingMoves(block, held -> begin(held, offset, length, new ReadBatch()).get());
+  }
+
+  /** See {@link BlockStore#beginRead}. */
+  Supplier<BlockData> begin(BlockRead range, ReadBatch batch) {
+    return followingMoves(
+        range.block(), held -> begin(held, range.offset(), range.length(), batch));
+  }
+
+  /** Takes over the pin, which lasts until the device has delivered the bytes. */
+  private Supplier<BlockData> begin(Held held, int offset, int length, ReadBatch batch) {
+    boolean begun = false;
+    try {
+      requireRange(held, offset, length);
+      long began = Scheduler.current().nanos();
+      RecentBlocks.Entry verified = verifiedTables(held);
+      int first = offset / Geometry.CHECKSUM_UNIT_BYTES;
+      int end = Geometry.checksumCount(offset + length);
+      int[] covered = Arrays.copyOfRange(verified.checksums, first, end);
+      int start = first * Geometry.CHECKSUM_UNIT_BYTES;
+      int bytes = Math.min(held.length(), end * Geometry.CHECKSUM_UNIT_BYTES) - start;
+      long at = held.file().geometry().dataOffset(held.unit()) + start;
+      DataRange.Pending pending =
+          held.file().medium().range(at, bytes, verified.countRead(bytes), batch);
+      begun = true;
+      return () -> {
+        BlockData data = finish(held, start, covered, pending);
+        counters.reads.recordSince(began);
+        counters.bytesRead.add(length);
+        return data;
+      };
+    } catch (InternalError e) {
+      throw held.file().deviceFailed(held.file().geometry().slotOffset(held.unit()), e);
+    } finally {
+      if (!begun) {
+        held.file().pins().unpin(held.unit());
+      }
+    }
+  }
+
+  private RecentBlocks.Entry verifiedTables(Held held) {
+    RecentBlocks.Entry entry = recent.get(held.block());
+    if (entry == null || !entry.replica.equals(held)) {
+      int[] stored = held.file().checksums(held.unit(), held.length());
+      requireSum(held, stored, header(held).checksum());
+      entry = new RecentBlocks.Entry(held, stored);
+      recent.add(entry);
+    }
+    return entry;
+  }
+
+  private BlockData finish(Held held, int start, int[] covered, DataRange.Pending pending) {
+    try {
+      BlockData data = new BlockData(start, pending.await(), Checksums.wrap(covered));
+      try {
+        requireMatch(held, start, covered, Crc.ofUnits(data.range().memory(), 0, data.length()));
+      } catch (FsException e) {
+        data.close();
+        throw e;
+      }
+      return data;
+    } catch (IOException e) {
+      throw held.file().deviceFailed(held.file().geometry().dataOffset(held.unit()) + start, e);
+    } finally {
+      held.file().pins().unpin(held.unit());
+    }
   }
 
   static void requireRange(Held held, int offset, int length) {
@@ -111,59 +182,6 @@ final class BlockReads {
           "block %s of %d bytes: range %d+%d"
               .formatted(held.block(), held.length(), offset, length));
     }
-  }
-
-  private PinnedBlock readOnce(Held held, int offset, int length, boolean verified) {
-    boolean kept = false;
-    try {
-      requireRange(held, offset, length);
-      long began = Scheduler.current().nanos();
-      PinnedBlock pinned = slice(held, offset, length, verified);
-      counters.reads.recordSince(began);
-      counters.bytesRead.add(length);
-      kept = true;
-      return pinned;
-    } catch (InternalError e) {
-      throw held.file().deviceFailed(held.file().geometry().dataOffset(held.unit()), e);
-    } finally {
-      if (!kept) {
-        held.file().pins().unpin(held.unit());
-      }
-    }
-  }
-
-  private PinnedBlock slice(Held held, int offset, int length, boolean verified) {
-    int first = offset / Geometry.CHECKSUM_UNIT_BYTES;
-    int start = first * Geometry.CHECKSUM_UNIT_BYTES;
-    int count = Geometry.checksumCount(offset + length - start);
-    int end = Math.min(held.length(), start + count * Geometry.CHECKSUM_UNIT_BYTES);
-    BlockFile file = held.file();
-    int[] stored = file.checksums(held.unit(), held.length());
-    int[] covered = Arrays.copyOfRange(stored, first, first + count);
-    long at = file.geometry().dataOffset(held.unit()) + start;
-    if (verified) {
-      requireSum(held, stored, header(held).checksum());
-    }
-    // Loaded before anything touches it: a SIGBUS inside the CRC intrinsic would end the process.
-    DataRange range = file.range(at, end - start, verified);
-    boolean kept = false;
-    try {
-      if (verified) {
-        requireMatch(held, start, covered, Crc.ofUnits(range.memory(), 0, end - start));
-      }
-      kept = true;
-    } finally {
-      if (!kept) {
-        range.close();
-      }
-    }
-    int unit = held.unit();
-    Runnable release =
-        () -> {
-          range.close();
-          file.pins().unpin(unit);
-        };
-    return new PinnedBlock(held.block(), start, range.memory(), Checksums.wrap(covered), release);
   }
 
   private Held pin(BlockId block) {

@@ -3,6 +3,7 @@ package io.distfs.server.block;
 import io.distfs.server.block.format.SlotHeader;
 import io.distfs.server.block.medium.BlockFileDirectory;
 import io.distfs.server.block.medium.MappedDirectory;
+import io.distfs.server.block.medium.ReadBatch;
 import io.distfs.server.block.space.BlockIndex;
 import io.distfs.server.block.space.BlockLocation;
 import io.distfs.shared.error.Errno;
@@ -12,6 +13,7 @@ import io.distfs.shared.fs.Extent;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.BlockPiece;
+import io.distfs.shared.message.BlockRead;
 import io.distfs.shared.metrics.Metrics;
 import io.distfs.shared.metrics.Timer;
 import io.distfs.shared.runtime.Futures;
@@ -84,7 +86,7 @@ public final class BlockStore implements BlockStorage, AutoCloseable {
     this.context = context;
     this.stopForces = stopForces;
     files = new BlockFiles(context, settings);
-    reads = new BlockReads(context.index(), files, context.counters());
+    reads = new BlockReads(context.index(), files, context.recent(), context.counters());
     deviceReads = new DeviceReads(reads);
     uncountedReads = new DeviceReads(reads.uncounted());
     rewrites = new BlockRewrites(context, files, this);
@@ -149,7 +151,13 @@ public final class BlockStore implements BlockStorage, AutoCloseable {
 
   private static StoreContext context(BlockFileDirectory directory, UUID id, Executor forces) {
     return new StoreContext(
-        id, directory, new BlockIndex(), new BlockCounters(), new AtomicLong(1), forces);
+        id,
+        directory,
+        new BlockIndex(),
+        new RecentBlocks(),
+        new BlockCounters(),
+        new AtomicLong(1),
+        forces);
   }
 
   private void openFiles() {
@@ -260,30 +268,39 @@ public final class BlockStore implements BlockStorage, AutoCloseable {
   }
 
   /**
-   * Pins a range, verified, widened to whole 4 KiB units.
+   * Reads a range, verified, widened to whole 4 KiB units.
    *
    * @throws FsException ENOENT when the block is not here, EINVAL for a range outside it, EIO when
    *     the copy is damaged or the device fails
    */
-  public PinnedBlock read(BlockId block, int offset, int length) {
+  public BlockData read(BlockId block, int offset, int length) {
     requireOpen();
-    return reportingDamage(block, () -> reads.read(block, offset, length, true));
+    return reportingDamage(block, () -> reads.read(block, offset, length));
   }
 
   /**
-   * Like {@link #read}, with whatever bytes are there: for salvage, and where a client verifies.
+   * Begins a {@link #read} as part of a batch. The same thread calls the result exactly once, which
+   * waits for the bytes; until then the block is pinned. That call fails with ENOENT if the replica
+   * was damaged, and has been replaced or deleted meanwhile.
    */
-  public PinnedBlock readRaw(BlockId block, int offset, int length) {
+  public Supplier<BlockData> beginRead(BlockRead range, ReadBatch batch) {
     requireOpen();
-    return reads.read(block, offset, length, false);
+    Supplier<BlockData> rest = reportingDamage(range.block(), () -> reads.begin(range, batch));
+    return () -> reportingDamage(range.block(), rest);
+  }
+
+  /** Whether a read of the block would probably need nothing from the device but its data. */
+  public boolean wasReadRecently(BlockId block) {
+    return context.recent().get(block) != null;
   }
 
   /**
-   * Checks a whole block as {@link #read} does, through the page cache.
+   * Checks a whole block as its first {@link #read} does.
    *
    * @throws FsException ENOENT when it is not here, EIO when it is damaged
    */
   public void verify(BlockId block) {
+    context.recent().invalidate(block);
     read(block, 0, describe(block).length()).close();
   }
 
@@ -338,9 +355,9 @@ public final class BlockStore implements BlockStorage, AutoCloseable {
   /** Reads a whole block; errors as {@link #read}. */
   public Loaded load(BlockId block) {
     BlockDescription description = reportingDamage(block, () -> describe(block));
-    try (PinnedBlock pinned = read(block, 0, description.length())) {
+    try (BlockData data = read(block, 0, description.length())) {
       return new Loaded(
-          description, ByteBuffer.allocate(description.length()).put(pinned.buffer()).flip());
+          description, ByteBuffer.allocate(description.length()).put(data.buffer()).flip());
     }
   }
 

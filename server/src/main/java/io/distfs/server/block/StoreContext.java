@@ -19,6 +19,7 @@ record StoreContext(
     UUID store,
     BlockFileDirectory directory,
     BlockIndex index,
+    RecentBlocks recent,
     BlockCounters counters,
     AtomicLong nextSequence,
     Executor forces) {}

@@ -1,5 +1,6 @@
 package io.distfs.server.disk;
 
+import io.distfs.server.block.BlockData;
 import io.distfs.server.block.BlockDescription;
 import io.distfs.server.block.BlockLocks;
 import io.distfs.server.block.BlockPlace;
@@ -8,20 +9,23 @@ import io.distfs.server.block.BlockStore;
 import io.distfs.server.block.BlockUsage;
 import io.distfs.server.block.BlockWriter;
 import io.distfs.server.block.CommittedBlock;
-import io.distfs.server.block.PinnedBlock;
 import io.distfs.server.block.RawReplica;
 import io.distfs.server.block.StoredBlock;
+import io.distfs.server.block.medium.ReadBatch;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.id.BlockId;
 import io.distfs.shared.message.BlockPiece;
+import io.distfs.shared.message.BlockRead;
 import io.distfs.shared.runtime.Scheduler;
 import io.distfs.shared.sizing.Hardware;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -33,6 +37,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,8 +45,8 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  *
  * <p>A replica counts, and can be verified, only on a disk in service. Failing disks are still read
- * as a last resort. {@link #read} and {@link #place} belong on the threads of {@link #readers}; no
- * other method waits for a disk after that counts as hung.
+ * as a last resort. {@link #read}, {@link #readTogether} and {@link #place} belong on the threads
+ * of {@link #readers}; no other method waits for a disk after that counts as hung.
  */
 public final class DiskArray implements BlockStorage {
   private static final Set<Errno> FULL = Set.of(Errno.ENOSPC);
@@ -149,9 +154,55 @@ public final class DiskArray implements BlockStorage {
   }
 
   /** See {@link BlockStore#read}. */
-  public PinnedBlock read(BlockId block, int offset, int length) {
+  public BlockData read(BlockId block, int offset, int length) {
     return fromHolder(
         block, _ -> true, disk -> disk.use(store -> store.read(block, offset, length)));
+  }
+
+  /** See {@link BlockStore#wasReadRecently}. Does not block. */
+  public boolean wasReadRecently(BlockId block) {
+    return open().stream().anyMatch(disk -> disk.store().wasReadRecently(block));
+  }
+
+  /**
+   * Reads the first ranges at once, each as {@link #read} does: at least one, and at most {@link
+   * ReadBatch#READS_MAX}.
+   *
+   * @param continues checked before each further range, since loading tables may take long
+   * @return their outcomes, all completed
+   */
+  public List<CompletableFuture<BlockData>> readTogether(
+      List<BlockRead> ranges, BooleanSupplier continues) {
+    // A block may have moved, and a disk that hangs must not be blamed on another.
+    Map<OpenDisk, ReadBatch> batches = new HashMap<>();
+    List<CompletableFuture<Supplier<BlockData>>> begun = new ArrayList<>();
+    int countMax = Math.min(ranges.size(), ReadBatch.READS_MAX);
+    do {
+      BlockRead range = ranges.get(begun.size());
+      begun.add(CompletableFuture.supplyAsync(() -> begin(range, batches), Runnable::run));
+    } while (begun.size() < countMax && continues.getAsBoolean());
+    return begun.stream().map(read -> read.thenApply(Supplier::get)).toList();
+  }
+
+  private Supplier<BlockData> begin(BlockRead range, Map<OpenDisk, ReadBatch> batches) {
+    Supplier<BlockData> rest =
+        fromHolder(
+            range.block(),
+            _ -> true,
+            disk -> {
+              ReadBatch batch = batches.computeIfAbsent(disk, _ -> new ReadBatch());
+              return disk.use(store -> store.beginRead(range, batch));
+            });
+    return () -> {
+      try {
+        return rest.get();
+      } catch (FsException e) {
+        if (e.errno() != Errno.ENOENT && holders(range.block()).size() == 1) {
+          throw e;
+        }
+        return read(range.block(), range.offset(), range.length());
+      }
+    };
   }
 
   /** See {@link BlockStore#place}. Mounts are not sent to a failing disk. */

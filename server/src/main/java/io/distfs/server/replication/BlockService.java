@@ -2,7 +2,6 @@ package io.distfs.server.replication;
 
 import io.distfs.server.block.BlockPlace;
 import io.distfs.server.block.BlockStore;
-import io.distfs.server.block.PinnedBlock;
 import io.distfs.server.disk.DiskArray;
 import io.distfs.shared.cluster.HostPort;
 import io.distfs.shared.error.Errno;
@@ -38,7 +37,7 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
-import java.util.function.IntConsumer;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -75,6 +74,7 @@ public final class BlockService {
   private final LongSupplier nanoClock;
   private final ConcurrentMap<BlockId, IncomingBlock> incoming = new ConcurrentHashMap<>();
   private final ReadQueues queues;
+  private final ReadBatcher batcher;
   private volatile long askedNanos;
   private volatile BooleanSupplier draining = () -> false;
   private volatile @Nullable BiConsumer<BlockRead, Call<BlockRead.Reply>> gateway;
@@ -97,6 +97,7 @@ public final class BlockService {
     this.table = parts.table();
     this.nanoClock = parts.nanoClock();
     this.queues = new ReadQueues(nanoClock);
+    this.batcher = new ReadBatcher(store, queues);
     this.askedNanos = nanoClock.getAsLong();
   }
 
@@ -270,61 +271,46 @@ public final class BlockService {
     return address;
   }
 
-  /** {@code BLOCK_READ}: the bytes go from the mapping to the socket. */
+  /** {@code BLOCK_READ}: see {@link BlockRead}. */
   public void read(BlockRead wanted, Call<BlockRead.Reply> call) {
     noteRead(call.request());
-    call.continueWithMemory(
-        wanted.length(), store.contains(wanted.block()), () -> queueRead(wanted, call));
+    call.continueWithMemory(wanted.length(), () -> queueRead(wanted, call));
   }
 
   private void queueRead(BlockRead wanted, Call<BlockRead.Reply> call) {
     var moved = gateway;
     if (moved != null && !call.request().fromServer() && !store.contains(wanted.block())) {
       moved.accept(wanted, call);
-      return;
+    } else {
+      batcher.add(wanted, call);
     }
-    ReadQueues.Ticket ticket = queues.ticket(call.responder());
-    call.continueOn(ticket.on(store.readers(wanted.block())), () -> read(wanted, ticket, call));
-  }
-
-  private void read(BlockRead wanted, ReadQueues.Ticket ticket, Call<BlockRead.Reply> call) {
-    ticket.requireAwaited();
-    // Verified here, on the pool: that also brings the pages in, so that the event loop,
-    // which sends them, does not wait for the disk.
-    PinnedBlock pinned = store.read(wanted.block(), wanted.offset(), wanted.length());
-    BlockRead.Reply reply = new BlockRead.Reply(pinned.offset(), pinned.checksums());
-    call.reply(reply, Payload.of(pinned::close, pinned.buffer()));
   }
 
   /** {@code BLOCK_READV}: see {@link VectorRead}. */
   public void readVector(VectorRead wanted, Call<VectorRead.Reply> call) {
     noteRead(call.request());
-    int bytes = wanted.ranges().stream().mapToInt(BlockRead::length).sum();
-    call.continueWithMemory(bytes, true, () -> queueVector(wanted.ranges(), call));
+    List<BlockRead> ranges = wanted.ranges();
+    call.continueWithMemory(VectorResponse.bytes(ranges), () -> queueVector(ranges, call));
   }
 
   private void queueVector(List<BlockRead> ranges, Call<VectorRead.Reply> call) {
     long arrivedNanos = nanoClock.getAsLong();
+    BooleanSupplier hasTime = () -> nanoClock.getAsLong() - arrivedNanos <= VECTOR_NANOS_MAX;
     ReadQueues.Ticket ticket = queues.ticket(call.responder());
-    VectorResponse response = new VectorResponse(store);
-    IntConsumer read =
-        index -> {
-          if (index == 0 || nanoClock.getAsLong() - arrivedNanos <= VECTOR_NANOS_MAX) {
+    VectorResponse response = new VectorResponse(store, ranges, call);
+    Consumer<List<Integer>> read =
+        indexes -> {
+          if (indexes.getFirst() == 0 || hasTime.getAsBoolean()) {
             ticket.requireAwaited();
-            response.add(index, ranges.get(index));
+            if (response.hasMemory(() -> queueVector(ranges, call))) {
+              response.read(indexes, hasTime);
+            }
           }
         };
     var _ =
         ReadFanOut.run(
                 store, ranges.stream().map(BlockRead::block).toList(), ticket, read, response::fail)
-            .thenRun(() -> response.send(call))
-            .whenComplete(
-                (_, error) -> {
-                  response.close();
-                  if (error != null) {
-                    call.fail(error);
-                  }
-                });
+            .whenComplete((_, error) -> response.finish(error));
   }
 
   /** {@code BLOCK_LOCATE}: the client reads the files by itself. */
@@ -333,10 +319,12 @@ public final class BlockService {
     ReadQueues.Ticket ticket = queues.ticket(call.responder());
     List<BlockId> blocks = wanted.blocks();
     List<BlockLocate.Place> places = Collections.synchronizedList(new ArrayList<>());
-    IntConsumer place =
-        index -> {
-          ticket.requireAwaited();
-          addPlace(blocks.get(index), places);
+    Consumer<List<Integer>> place =
+        indexes -> {
+          for (int index : indexes) {
+            ticket.requireAwaited();
+            addPlace(blocks.get(index), places);
+          }
         };
     call.replyLater(
         ReadFanOut.run(store, blocks, ticket, place, (_, _) -> {})

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.function.IntConsumer;
+import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
 
 /**
@@ -22,17 +22,18 @@ final class ReadFanOut {
   private ReadFanOut() {}
 
   /**
-   * Calls one of the two functions with the index of each block. Does not block.
+   * Passes the index of each block to one of the two functions. Does not block.
    *
+   * @param read takes the indexes for one disk, ascending
    * @param refused for a block that is not here, or whose disk hangs
    * @return completes after all parts; with EAGAIN if a queue is full, or if several disks make no
-   *     progress for too long, so that a hung one keeps no block of another pinned
+   *     progress for too long, so that a hung one keeps no data of another in memory
    */
   static CompletableFuture<Void> run(
       DiskArray store,
       List<BlockId> blocks,
       ReadQueues.Ticket ticket,
-      IntConsumer read,
+      Consumer<List<Integer>> read,
       ObjIntConsumer<FsException> refused) {
     Map<Executor, List<Integer>> byDisk = new HashMap<>();
     for (int i = 0; i < blocks.size(); i++) {
@@ -49,8 +50,7 @@ final class ReadFanOut {
                   .map(
                       disk ->
                           CompletableFuture.runAsync(
-                              () -> disk.getValue().forEach(read::accept),
-                              ticket.on(disk.getKey())))
+                              () -> read.accept(disk.getValue()), ticket.on(disk.getKey())))
                   .toArray(CompletableFuture<?>[]::new));
       return byDisk.size() < 2 ? all : ticket.whileAwaited(all);
     } catch (RejectedExecutionException _) {

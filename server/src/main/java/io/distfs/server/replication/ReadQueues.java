@@ -32,7 +32,7 @@ final class ReadQueues {
   /** Weak, since a disk that is opened again has a new pool. */
   private final Map<Executor, Counts> disks = Collections.synchronizedMap(new WeakHashMap<>());
 
-  private record Counts(AtomicLong entered, AtomicLong started) {}
+  private record Counts(AtomicLong entered, AtomicLong ended) {}
 
   ReadQueues(LongSupplier nanoClock) {
     this.nanoClock = nanoClock;
@@ -40,6 +40,10 @@ final class ReadQueues {
 
   Ticket ticket(Responder responder) {
     return new Ticket(responder);
+  }
+
+  private Counts countsOf(Executor disk) {
+    return disks.computeIfAbsent(disk, _ -> new Counts(new AtomicLong(), new AtomicLong()));
   }
 
   /** One request, which may queue for several disks. */
@@ -53,26 +57,43 @@ final class ReadQueues {
 
     /** The pool of a disk, for a task of this request. */
     Executor on(Executor disk) {
-      Counts counts =
-          disks.computeIfAbsent(disk, _ -> new Counts(new AtomicLong(), new AtomicLong()));
       return task -> {
         disk.execute(
             () -> {
-              counts.started.incrementAndGet();
-              task.run();
+              try {
+                task.run();
+              } finally {
+                leave(disk);
+              }
             });
-        long position = counts.entered.incrementAndGet();
-        if (position - counts.started.get() > LONG_QUEUE_READS) {
-          reportUntil(position, counts.started);
-        }
+        enter(disk);
       };
     }
 
-    private void reportUntil(long position, AtomicLong started) {
-      AtomicLong seen = new AtomicLong(started.get());
+    /** Counts a read of this request into a disk's queue, for a task that it may share. */
+    void enter(Executor disk) {
+      Counts counts = countsOf(disk);
+      long position = counts.entered.incrementAndGet();
+      if (position - counts.ended.get() > LONG_QUEUE_READS) {
+        reportUntil(position, counts.ended);
+      }
+    }
+
+    /** The disk has dealt with that read. */
+    void leave(Executor disk) {
+      countsOf(disk).ended.incrementAndGet();
+    }
+
+    /** The disk's pool has rejected that read, which is no progress. */
+    void withdraw(Executor disk) {
+      countsOf(disk).entered.decrementAndGet();
+    }
+
+    private void reportUntil(long position, AtomicLong ended) {
+      AtomicLong seen = new AtomicLong(ended.get());
       responder.reportProgressWhile(
           () -> {
-            long now = started.get();
+            long now = ended.get();
             long before = seen.getAndSet(now);
             boolean advances = before < position && now - before >= BUSY_READS_MIN;
             if (advances) {

@@ -111,7 +111,7 @@ public final class Gateway {
       int from = range.offset() / UNIT * UNIT;
       int to = Math.min(row.length(), Math.ceilDiv(range.offset() + range.length(), UNIT) * UNIT);
       // The request's reservation may have expired in the queue, behind a stalled store.
-      if (!call.responder().reserve(to - from, false, () -> on(lookups, this::lookUp))) {
+      if (!call.responder().reserve(to - from, () -> on(lookups, this::lookUp))) {
         return;
       }
       try {

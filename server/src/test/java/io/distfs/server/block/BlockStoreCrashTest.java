@@ -9,9 +9,11 @@ import io.distfs.server.block.format.FileState;
 import io.distfs.server.block.format.Geometry;
 import io.distfs.server.block.format.SlotCodec;
 import io.distfs.server.block.format.SuperblockCodec;
+import io.distfs.server.block.medium.ReadBatch;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.id.BlockId;
+import io.distfs.shared.message.BlockRead;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -26,6 +28,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -82,7 +85,7 @@ class BlockStoreCrashTest {
     private final Set<BlockId> deleted = new HashSet<>();
     private final Set<BlockId> gone = new HashSet<>();
     private final List<BlockWriter> writers = new ArrayList<>();
-    private final List<PinnedBlock> pins = new ArrayList<>();
+    private final List<Map.Entry<BlockId, Supplier<BlockData>>> pins = new ArrayList<>();
     private FaultyDirectory directory = new FaultyDirectory(Long.MAX_VALUE);
     private BlockStore store;
     private long nextBlock = 1;
@@ -214,16 +217,18 @@ class BlockStoreCrashTest {
     private void pinOne() {
       if (!acknowledged.isEmpty()) {
         BlockId block = any(acknowledged);
-        pins.add(store.read(block, 0, length(block)));
+        BlockRead whole = new BlockRead(block, 0, length(block));
+        pins.add(Map.entry(block, store.beginRead(whole, new ReadBatch())));
       }
     }
 
     private void unpinOne() {
       if (!pins.isEmpty()) {
-        PinnedBlock pinned = pins.remove(random.nextInt(pins.size()));
-        byte[] want = SampleBlocks.content(pinned.block(), length(pinned.block()));
-        assertThat(pinned.buffer()).as("pinned").isEqualTo(ByteBuffer.wrap(want));
-        pinned.close();
+        var read = pins.remove(random.nextInt(pins.size()));
+        byte[] want = SampleBlocks.content(read.getKey(), length(read.getKey()));
+        try (BlockData data = read.getValue().get()) {
+          assertThat(data.buffer()).as("pinned").isEqualTo(ByteBuffer.wrap(want));
+        }
       }
     }
 

@@ -58,7 +58,7 @@ class BlockStoreDamageTest {
   }
 
   @Test
-  void flippedDataIsNeverServedUnlessAskedForRaw() {
+  void flippedDataIsNeverServed() {
     SampleBlocks.write(store, FIRST, LENGTH);
     flip(GEOMETRY.dataOffset(0) + 5_000);
     FsException refused =
@@ -71,9 +71,6 @@ class BlockStoreDamageTest {
     SampleBlocks.requireErrno(Errno.EIO, () -> store.verify(FIRST));
     assertThat(store.statistics().checksumMismatches()).isEqualTo(2);
     store.read(FIRST, 0, 4_096).close(); // another unit of the block is still good
-    try (PinnedBlock raw = store.readRaw(FIRST, 0, LENGTH)) {
-      assertThat(raw.length()).isEqualTo(LENGTH);
-    }
   }
 
   @Test
@@ -83,6 +80,47 @@ class BlockStoreDamageTest {
     flip(GEOMETRY.checksumOffset(0));
     SampleBlocks.requireErrno(Errno.EIO, () -> store.verify(FIRST));
     SampleBlocks.requireErrno(Errno.EIO, () -> store.place(FIRST));
+  }
+
+  @Test
+  void recentBlockIsReadWithoutItsTablesUntilItIsVerified() {
+    SampleBlocks.write(store, FIRST, LENGTH);
+    SampleBlocks.requireWhole(store, FIRST, LENGTH);
+    flip(GEOMETRY.checksumOffset(0));
+    long before = directory.medium(0).bytesLoaded();
+    SampleBlocks.requireWhole(store, FIRST, LENGTH);
+    assertThat(directory.medium(0).bytesLoaded() - before).isEqualTo(LENGTH);
+    SampleBlocks.requireErrno(Errno.EIO, () -> store.verify(FIRST));
+  }
+
+  @Test
+  void cachedChecksumsDoNotOutliveTheirReplica() {
+    SampleBlocks.write(store, FIRST, LENGTH);
+    SampleBlocks.requireWhole(store, FIRST, LENGTH);
+    store.delete(FIRST);
+    store.sync();
+    BlockWriter writer = store.begin(FIRST, LENGTH, SampleBlocks.hint(FIRST));
+    writer.write(0, ByteBuffer.allocate(LENGTH));
+    var _ = SampleBlocks.await(writer.commit());
+    assertThat(store.load(FIRST).data()).isEqualTo(ByteBuffer.allocate(LENGTH));
+  }
+
+  @Test
+  void onlyAPopularBlockIsReadThroughThePageCache() {
+    SampleBlocks.write(store, FIRST, LENGTH);
+    for (int pass = 0; pass < RecentBlocks.DIRECT_PASSES_MAX + 2; pass++) {
+      SampleBlocks.requireWhole(store, FIRST, LENGTH);
+    }
+    assertThat(directory.medium(0).cachedReads()).isEqualTo(2);
+  }
+
+  @Test
+  void badSectorInTheDataSealsTheFileAndReleasesThePin() {
+    SampleBlocks.write(store, FIRST, LENGTH);
+    directory.medium(0).badSector(GEOMETRY.dataOffset(1));
+    SampleBlocks.requireErrno(Errno.EIO, () -> store.read(FIRST, 0, LENGTH).close());
+    assertThat(store.statistics().filesSealed()).isOne();
+    assertThat(store.isPinned()).isFalse();
   }
 
   @Test

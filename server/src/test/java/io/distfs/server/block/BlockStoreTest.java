@@ -2,10 +2,12 @@ package io.distfs.server.block;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distfs.server.block.medium.ReadBatch;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Checksums;
 import io.distfs.shared.id.BlockId;
+import io.distfs.shared.message.BlockRead;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -15,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -65,7 +68,7 @@ class BlockStoreTest {
   @Test
   void rangeIsWidenedToWholeUnitsAndClippedAtTheEnd() {
     SampleBlocks.write(store, FIRST, 10_000);
-    try (PinnedBlock pinned = store.read(FIRST, 5_000, 4_000)) {
+    try (BlockData pinned = store.read(FIRST, 5_000, 4_000)) {
       assertThat(pinned.offset()).isEqualTo(4_096);
       assertThat(pinned.length()).isEqualTo(10_000 - 4_096);
       assertThat(pinned.checksums().count()).isEqualTo(2);
@@ -204,18 +207,17 @@ class BlockStoreTest {
   }
 
   @Test
-  void pinnedSpaceIsNotReusedUntilReleased() {
-    List<BlockId> written = fill(1 << 20);
-    BlockId pinnedBlock = written.get(0);
-    byte[] want = SampleBlocks.content(pinnedBlock, 1 << 20);
-    try (PinnedBlock pinned = store.read(pinnedBlock, 0, 1 << 20)) {
-      assertThat(store.delete(pinnedBlock)).isTrue();
-      SampleBlocks.requireErrno(
-          Errno.ENOSPC, () -> store.begin(FIRST, 1 << 20, SampleBlocks.hint(FIRST)));
-      assertThat(pinned.buffer()).isEqualTo(ByteBuffer.wrap(want));
-      SampleBlocks.requireErrno(Errno.ENOENT, () -> store.read(pinnedBlock, 0, 1).close());
+  void spaceIsNotReusedUntilAReadInFlightHasEnded() {
+    BlockId block = fill(1 << 20).getFirst();
+    Supplier<BlockData> read = store.beginRead(new BlockRead(block, 0, 1 << 20), new ReadBatch());
+    assertThat(store.delete(block)).isTrue();
+    SampleBlocks.requireErrno(
+        Errno.ENOSPC, () -> store.begin(FIRST, 1 << 20, SampleBlocks.hint(FIRST)));
+    SampleBlocks.requireErrno(Errno.ENOENT, () -> store.read(block, 0, 1).close());
+    try (BlockData data = read.get()) {
+      SampleBlocks.write(store, FIRST, 1 << 20);
+      assertThat(data.buffer()).isEqualTo(ByteBuffer.wrap(SampleBlocks.content(block, 1 << 20)));
     }
-    SampleBlocks.write(store, FIRST, 1 << 20);
   }
 
   @Test

@@ -2,10 +2,12 @@ package io.distfs.server.block;
 
 import io.distfs.server.block.medium.BlockFileMedium;
 import io.distfs.server.block.medium.DataRange;
+import io.distfs.server.block.medium.ReadBatch;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.function.IntPredicate;
@@ -26,6 +28,7 @@ public final class FaultyMedium implements BlockFileMedium {
   private int forcesUntilFailure = Integer.MAX_VALUE;
   private boolean full;
   private long bytesLoaded;
+  private int cachedReads;
   private long badSector = -1;
   private Runnable forceBegins = () -> {};
   private Runnable loadBegins = () -> {};
@@ -43,6 +46,10 @@ public final class FaultyMedium implements BlockFileMedium {
 
   long bytesLoaded() {
     return bytesLoaded;
+  }
+
+  int cachedReads() {
+    return cachedReads;
   }
 
   /** Cannot read one place any more; -1 for none. */
@@ -96,11 +103,13 @@ public final class FaultyMedium implements BlockFileMedium {
   }
 
   @Override
-  public DataRange range(long offset, int bytes, boolean load) throws IOException {
-    if (load) {
+  public DataRange.Pending range(long offset, int bytes, boolean cached, ReadBatch batch) {
+    cachedReads += cached ? 1 : 0;
+    return () -> {
       load(offset, bytes);
-    }
-    return new DataRange(memory().asSlice(offset, bytes), () -> {});
+      byte[] copy = memory().asSlice(offset, bytes).toArray(ValueLayout.JAVA_BYTE);
+      return new DataRange(MemorySegment.ofArray(copy), () -> {});
+    };
   }
 
   @Override

@@ -113,7 +113,7 @@ class GoldenBlockFileTest {
   }
 
   private static void requireBytes(BlockStore store, long block, byte[] want) {
-    try (PinnedBlock pinned = store.read(new BlockId(block), 0, want.length)) {
+    try (BlockData pinned = store.read(new BlockId(block), 0, want.length)) {
       assertThat(pinned.buffer()).isEqualTo(ByteBuffer.wrap(want));
     }
   }

@@ -76,7 +76,7 @@ final class SampleBlocks {
 
   /** The block is there, whole. */
   static void requireWhole(BlockStore store, BlockId block, int length) {
-    try (PinnedBlock pinned = store.read(block, 0, length)) {
+    try (BlockData pinned = store.read(block, 0, length)) {
       assertThat(pinned.length()).isEqualTo(length);
       assertThat(pinned.buffer()).isEqualTo(ByteBuffer.wrap(content(block, length)));
     }

@@ -302,6 +302,22 @@ class DisksTest {
   }
 
   @Test
+  void readThatHangsTakesItsDiskOutOfService() throws IOException {
+    fillFirst(1);
+    CompletableFuture<Boolean> gate = new CompletableFuture<>();
+    disks.readBegins = _ -> gate.join();
+    CompletableFuture<Void> read =
+        CompletableFuture.runAsync(() -> disks.assertReadable(1, 1), disks.array.readers(FIRST));
+    disks.tickUntil(() -> gate.getNumberOfDependents() > 0);
+    LongStream.range(0, Disk.HUNG_TICKS).forEach(_ -> disks.array.disks().tick());
+    assertThat(disks.array.contains(FIRST)).isFalse();
+
+    gate.complete(true);
+    read.join();
+    disks.awaitState(one, "ok");
+  }
+
+  @Test
   void diskWithThreeSealedFilesIsEmptied() throws IOException {
     fillFirst(83);
     disks.broken.add(one);

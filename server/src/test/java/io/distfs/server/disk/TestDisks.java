@@ -3,11 +3,12 @@ package io.distfs.server.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.distfs.server.block.BlockData;
 import io.distfs.server.block.BlockPlace;
 import io.distfs.server.block.BlockStoreSettings;
-import io.distfs.server.block.PinnedBlock;
 import io.distfs.server.block.medium.BlockFileDirectory;
 import io.distfs.server.block.medium.BlockFileMedium;
+import io.distfs.server.block.medium.DataRange;
 import io.distfs.server.block.medium.MappedDirectory;
 import io.distfs.server.cluster.FolderLayout;
 import io.distfs.shared.checksum.Crc32c;
@@ -20,6 +21,7 @@ import io.distfs.shared.id.ServerId;
 import io.distfs.shared.maintenance.DiskRequest;
 import io.distfs.shared.maintenance.JobProgress;
 import io.distfs.shared.message.BlockPiece;
+import io.distfs.shared.message.BlockRead;
 import io.distfs.shared.metrics.Metrics;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
@@ -67,6 +69,9 @@ public final class TestDisks implements AutoCloseable {
 
   /** Is given the disk before each read from the page cache. */
   volatile Consumer<Path> loadBegins = _ -> {};
+
+  /** Is given the disk before each wait for data. */
+  public volatile Consumer<Path> readBegins = _ -> {};
 
   public DiskArray array;
   private DiskMover mover;
@@ -119,6 +124,13 @@ public final class TestDisks implements AutoCloseable {
               }
               try {
                 Object result = method.invoke(real, arguments);
+                if (result instanceof DataRange.Pending read) {
+                  return (DataRange.Pending)
+                      () -> {
+                        readBegins.accept(disk);
+                        return read.await();
+                      };
+                }
                 return result instanceof BlockFileMedium medium
                     ? faulty(BlockFileMedium.class, medium, disk)
                     : result;
@@ -191,7 +203,7 @@ public final class TestDisks implements AutoCloseable {
         .execute(new DiskRequest(action, new ServerId(1), disk.toString()));
   }
 
-  static ByteBuffer content(BlockId block) {
+  public static ByteBuffer content(BlockId block) {
     byte[] bytes = new byte[BLOCK_BYTES];
     new SplittableRandom(block.value()).nextBytes(bytes);
     return ByteBuffer.wrap(bytes);
@@ -211,7 +223,7 @@ public final class TestDisks implements AutoCloseable {
     return LongStream.rangeClosed(first, last).mapToObj(BlockId::new).toList();
   }
 
-  void write(int first, int last) {
+  public void write(int first, int last) {
     for (BlockId block : blocks(first, last)) {
       array.write(
           block,
@@ -226,14 +238,15 @@ public final class TestDisks implements AutoCloseable {
 
   void assertReadable(int first, int last) {
     for (BlockId block : blocks(first, last)) {
-      try (PinnedBlock pinned = array.read(block, 0, BLOCK_BYTES)) {
-        assertThat(pinned.buffer()).isEqualTo(content(block));
+      List<BlockRead> whole = List.of(new BlockRead(block, 0, BLOCK_BYTES));
+      try (BlockData read = array.readTogether(whole, () -> true).getFirst().join()) {
+        assertThat(read.buffer()).isEqualTo(content(block));
       }
     }
   }
 
   /** Flips the first byte of a block. */
-  void damage(BlockId block) throws IOException {
+  public void damage(BlockId block) throws IOException {
     BlockPlace place = array.place(block);
     try (FileChannel file = FileChannel.open(place.file(), StandardOpenOption.WRITE)) {
       file.write(ByteBuffer.wrap(new byte[] {(byte) ~content(block).get()}), place.offset());

@@ -60,7 +60,7 @@ final class GatewayTest {
     }
 
     @Override
-    public boolean reserve(int bytes, boolean isMapped, Runnable retry) {
+    public boolean reserve(int bytes, Runnable retry) {
       if (!hasMemory) {
         retries.add(retry);
       }

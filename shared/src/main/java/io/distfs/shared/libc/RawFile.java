@@ -158,6 +158,16 @@ public final class RawFile implements AutoCloseable {
     }
   }
 
+  /** The descriptor, or -1 if it is closed; it stays so until {@link #releaseDescriptor}. */
+  int acquireDescriptor() {
+    use.readLock().lock();
+    return closed ? -1 : descriptor;
+  }
+
+  void releaseDescriptor() {
+    use.readLock().unlock();
+  }
+
   @GuardedBy("use")
   private void requireOpen() throws ClosedChannelException {
     if (closed) {

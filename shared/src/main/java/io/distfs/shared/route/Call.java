@@ -34,16 +34,21 @@ public record Call<R>(Rpc<?, R> rpc, Request request, Responder responder) {
    */
   public void replyOrRepeat(R response, Runnable handler) {
     ByteBuffer header = encode(response);
-    if (responder.reserve(header.remaining(), false, guarded(handler))) {
+    if (hasMemory(header.remaining(), handler)) {
       responder.reply(header, Payload.empty());
     }
   }
 
   /** Continues the handler once its response has memory; see {@link Responder#reserve}. */
-  public void continueWithMemory(int bytes, boolean isMapped, Runnable work) {
-    if (responder.reserve(bytes, isMapped, guarded(work))) {
+  public void continueWithMemory(int bytes, Runnable work) {
+    if (hasMemory(bytes, work)) {
       work.run();
     }
+  }
+
+  /** Whether the response has memory now. If not, {@code retry} continues the handler later. */
+  public boolean hasMemory(int bytes, Runnable retry) {
+    return responder.reserve(bytes, guarded(retry));
   }
 
   /** Responds when the future completes, with its value or its failure. */

@@ -95,12 +95,12 @@ final class ChannelResponder implements Responder {
   }
 
   @Override
-  public boolean reserve(int bytes, boolean isMapped, Runnable retry) {
+  public boolean reserve(int bytes, Runnable retry) {
     ResponseClaim earlier = claim;
     if (bytes < ResponseClaim.BYTES_MIN || (earlier != null && !earlier.isExpired())) {
       return true;
     }
-    ResponseClaim wanted = new ResponseClaim(budget, account, bytes, isMapped, () -> resume(retry));
+    ResponseClaim wanted = new ResponseClaim(budget, account, bytes, () -> resume(retry));
     claim = wanted;
     if (wanted.acquire()) {
       return true;
@@ -170,6 +170,6 @@ final class ChannelResponder implements Responder {
     }
     return bytes < ResponseClaim.BYTES_MIN
         ? () -> {}
-        : new ResponseClaim(budget, account, bytes, false, () -> {}).complete(bytes);
+        : new ResponseClaim(budget, account, bytes, () -> {}).complete(bytes);
   }
 }

@@ -28,8 +28,8 @@ public interface ForwardingResponder extends Responder {
   }
 
   @Override
-  default boolean reserve(int bytes, boolean isMapped, Runnable retry) {
-    return target().reserve(bytes, isMapped, retry);
+  default boolean reserve(int bytes, Runnable retry) {
+    return target().reserve(bytes, retry);
   }
 
   @Override

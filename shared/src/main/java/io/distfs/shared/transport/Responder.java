@@ -51,13 +51,12 @@ public interface Responder {
    * Reserves network memory for a response that may be large. The caller does not time out while it
    * waits for that. A response without a reservation is sent regardless.
    *
-   * @param isMapped whether the bytes are sent from a mapped file, and so take less memory
    * @param retry runs on an event loop once the memory is reserved, if this returns false. Until
    *     then the handler keeps none of the response's data, and responds only to fail. It may call
    *     this again
    * @return whether the handler can continue at once
    */
-  default boolean reserve(int bytes, boolean isMapped, Runnable retry) {
+  default boolean reserve(int bytes, Runnable retry) {
     return true;
   }
 

@@ -15,18 +15,10 @@ final class ResponseClaim implements SharedBudget.Claimant {
   private volatile boolean expired;
 
   /** See {@link Responder#reserve}. */
-  ResponseClaim(
-      SharedBudget budget,
-      SharedBudget.Account account,
-      int bytes,
-      boolean isMapped,
-      Runnable onGrant) {
+  ResponseClaim(SharedBudget budget, SharedBudget.Account account, int bytes, Runnable onGrant) {
     this.budget = budget;
     this.onGrant = onGrant;
-    // Of mapped bytes only one slice is copied. Further responses count in full, so that their
-    // pages are still cached when the event loop sends them.
-    int bytesAlone = isMapped ? Math.min(bytes, PacedWriter.SLICE_BYTES) : bytes;
-    this.claim = budget.new Claim(account, bytes, bytesAlone, this);
+    this.claim = budget.new Claim(account, bytes, this);
   }
 
   /** Returns whether it is granted at once. */

@@ -87,7 +87,6 @@ final class SharedBudget {
   final class Claim {
     private final Account account;
     private final int bytes;
-    private final int bytesAlone;
     private final Claimant claimant;
     private volatile long progressTick;
     private boolean isWithinAllowance;
@@ -95,13 +94,9 @@ final class SharedBudget {
     /** Guarded by the lock; 0 while it is not granted. */
     private int chargedBytes;
 
-    /**
-     * @param bytesAlone the charge if the account holds nothing else; positive
-     */
-    Claim(Account account, int bytes, int bytesAlone, Claimant claimant) {
+    Claim(Account account, int bytes, Claimant claimant) {
       this.account = account;
       this.bytes = bytes;
-      this.bytesAlone = bytesAlone;
       this.claimant = claimant;
     }
 
@@ -209,7 +204,7 @@ final class SharedBudget {
   }
 
   private void grant(Claim claim) {
-    charge(claim, claim.account.isIdle() ? claim.bytesAlone : claim.bytes);
+    charge(claim, claim.bytes);
     unfilled.add(claim);
     claim.progressTick = ticks.get();
   }

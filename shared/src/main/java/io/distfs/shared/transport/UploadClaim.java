@@ -43,7 +43,7 @@ final class UploadClaim implements SharedBudget.Claimant {
     this.budget = budget;
     this.requestId = frame.requestId();
     this.resume = resume;
-    this.claim = budget.new Claim(account, bytesOf(frame), bytesOf(frame), this);
+    this.claim = budget.new Claim(account, bytesOf(frame), this);
   }
 
   /** What a frame has to claim; 0 for a small one without a payload. */

@@ -104,7 +104,7 @@ class NetworkMemoryTest {
   private void read(Request request, Responder responder) {
     request.payload().close();
     Runnable send = () -> responder.reply(ByteBuffer.allocate(0), Payload.of(DATA.duplicate()));
-    if (responder.reserve(MIB, true, send)) {
+    if (responder.reserve(MIB, send)) {
       send.run();
     }
     reads.incrementAndGet();
@@ -238,10 +238,7 @@ class NetworkMemoryTest {
     kinds.forEach(kind -> assertThat(call(kind, Flow.NONE, LONG).join()).isTrue());
     var all =
         budgets.byName().values().stream()
-            .map(
-                budget ->
-                    budget
-                    .new Claim(new SharedBudget.Account(), BUDGET_BYTES, BUDGET_BYTES, () -> {}))
+            .map(budget -> budget.new Claim(new SharedBudget.Account(), BUDGET_BYTES, () -> {}))
             .toList();
     all.forEach(claim -> claim.fill(BUDGET_BYTES));
 
@@ -314,9 +311,7 @@ class NetworkMemoryTest {
 
   @Test
   void largeQueryResultWithoutMemoryIsComputedAgainInItsTurn() {
-    var all =
-        budgets.responses()
-        .new Claim(new SharedBudget.Account(), BUDGET_BYTES, BUDGET_BYTES, () -> {});
+    var all = budgets.responses().new Claim(new SharedBudget.Account(), BUDGET_BYTES, () -> {});
     all.fill(BUDGET_BYTES);
     var result = client.question(address, MessageKind.LEASED_QUERY, ByteBuffer.allocate(0), LONG);
     await().atMost(LONG).until(() -> budgets.responses().waitingClaims() == 1);

@@ -18,7 +18,7 @@ class SharedBudgetTest {
 
   private SharedBudget.Claim claim(String connection, int bytes, boolean isGranted) {
     var account = accounts.computeIfAbsent(connection, _ -> new SharedBudget.Account());
-    var claim = budget.new Claim(account, bytes, bytes, () -> told.add(connection));
+    var claim = budget.new Claim(account, bytes, () -> told.add(connection));
     assertThat(claim.acquire()).isEqualTo(isGranted);
     return claim;
   }
@@ -64,7 +64,7 @@ class SharedBudgetTest {
 
   @Test
   void responseThatIsNotProducedLosesItsGrantAndIsChargedLater() {
-    var hung = new ResponseClaim(budget, new SharedBudget.Account(), 4 * MIB, false, () -> {});
+    var hung = new ResponseClaim(budget, new SharedBudget.Account(), 4 * MIB, () -> {});
     assertThat(hung.acquire()).isTrue();
     claim("a", MIB, false);
     long now = System.nanoTime();
@@ -83,9 +83,8 @@ class SharedBudgetTest {
   void claimThatIsFilledWhileItWaitsIsNotGrantedLater() {
     int bytes = 1 << 20;
     SharedBudget small = new SharedBudget(new SharedBudget.Limits(bytes, bytes, bytes));
-    SharedBudget.Claim holder = small.new Claim(new SharedBudget.Account(), bytes, bytes, () -> {});
-    SharedBudget.Claim timedOut =
-        small.new Claim(new SharedBudget.Account(), bytes, bytes, () -> {});
+    SharedBudget.Claim holder = small.new Claim(new SharedBudget.Account(), bytes, () -> {});
+    SharedBudget.Claim timedOut = small.new Claim(new SharedBudget.Account(), bytes, () -> {});
     assertThat(holder.acquire()).isTrue();
     assertThat(timedOut.acquire()).isFalse();
 

@@ -17,13 +17,12 @@ public interface BlockFileMedium {
   MemorySegment memory();
 
   /**
-   * A range of data, to be read until it is closed; its end must come before that of the medium.
+   * Adds a read of data to a batch, without blocking. It sees all earlier writes, forced or not.
    *
-   * @param load brings it into memory first, as {@link #load}; then it begins on a page
-   * @throws IOException when the device cannot read a page of it
-   * @throws InternalError the same
+   * @param offset a multiple of 4096
+   * @param cached reads through the page cache, which is otherwise bypassed where the system can
    */
-  DataRange range(long offset, int bytes, boolean load) throws IOException;
+  DataRange.Pending range(long offset, int bytes, boolean cached, ReadBatch batch);
 
   /**
    * Brings a range into memory, so that nothing that follows waits for the device or fails by it.

@@ -44,7 +44,10 @@ final class DirectIo implements AutoCloseable {
       long _ = file.read(0, arena.allocate(PAGE_BYTES, PAGE_BYTES));
       return new DirectIo(file);
     } catch (FsException | IOException e) {
-      LOG.info("{}: written through the page cache, O_DIRECT is refused: {}", path, e.getMessage());
+      LOG.info(
+          "{}: read and written through the page cache, O_DIRECT is refused: {}",
+          path,
+          e.getMessage());
       if (file != null) {
         file.close();
       }
@@ -59,7 +62,7 @@ final class DirectIo implements AutoCloseable {
   void write(long offset, ByteBuffer bytes) throws IOException {
     long at = offset;
     ByteBuffer rest = bytes;
-    if (bytes.isDirect() && bytes.alignmentOffset(bytes.position(), PAGE_BYTES) == 0) {
+    if (isAligned(bytes)) {
       int whole = bytes.remaining() / PAGE_BYTES * PAGE_BYTES;
       file.write(at, MemorySegment.ofBuffer(bytes.slice(bytes.position(), whole)));
       at += whole;
@@ -73,17 +76,29 @@ final class DirectIo implements AutoCloseable {
     }
   }
 
+  private static boolean isAligned(ByteBuffer bytes) {
+    return bytes.isDirect() && bytes.alignmentOffset(bytes.position(), PAGE_BYTES) == 0;
+  }
+
+  /** A length, rounded up to whole pages. */
+  static int wholePages(int bytes) {
+    return Math.ceilDiv(bytes, PAGE_BYTES) * PAGE_BYTES;
+  }
+
   RawFile file() {
     return file;
   }
 
   /** Reads any range by way of whole, aligned pages, as a descriptor with O_DIRECT requires. */
   static void read(RawFile from, long offset, ByteBuffer into) throws IOException {
+    if (isAligned(into) && offset % PAGE_BYTES == 0 && into.remaining() % PAGE_BYTES == 0) {
+      from.readFully(offset, MemorySegment.ofBuffer(into));
+      return;
+    }
     for (int done = 0; done < into.remaining(); ) {
       int skipped = (int) ((offset + done) % PAGE_BYTES);
       int count = Math.min(into.remaining() - done, STAGED_BYTES_MAX - skipped);
-      ByteBuffer stage =
-          STAGE.get().clear().limit(Math.ceilDiv(skipped + count, PAGE_BYTES) * PAGE_BYTES);
+      ByteBuffer stage = STAGE.get().clear().limit(wholePages(skipped + count));
       from.readFully(offset + done - skipped, MemorySegment.ofBuffer(stage));
       into.put(into.position() + done, stage, skipped, count);
       done += count;
@@ -93,7 +108,7 @@ final class DirectIo implements AutoCloseable {
   private static ByteBuffer staged(ByteBuffer bytes, int count) {
     ByteBuffer stage = STAGE.get().clear();
     stage.put(0, bytes, bytes.position(), count);
-    int pages = (count + PAGE_BYTES - 1) / PAGE_BYTES * PAGE_BYTES;
+    int pages = wholePages(count);
     for (int i = count; i < pages; i++) {
       stage.put(i, (byte) 0);
     }

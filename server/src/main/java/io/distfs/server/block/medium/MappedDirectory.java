@@ -60,7 +60,6 @@ public final class MappedDirectory implements BlockFileDirectory {
   /** Kept, because finding it reads the table of mounts. */
   private final FileStore filesystem;
 
-  private final PageTables pageTables = new PageTables(PageTables.TABLES_MAX);
   private final Set<Integer> sealed = ConcurrentHashMap.newKeySet();
   private volatile boolean fillsHoles = true;
 
@@ -241,7 +240,7 @@ public final class MappedDirectory implements BlockFileDirectory {
     }
     try {
       Preallocation.allocate(draft, bytes);
-      return MappedMedium.map(draft, pageTables);
+      return MappedMedium.map(draft);
     } catch (FsException e) {
       discard(number);
       throw e;
@@ -297,7 +296,7 @@ public final class MappedDirectory implements BlockFileDirectory {
     } catch (IOException e) {
       throw failure(file, "cannot be opened", e);
     }
-    return MappedMedium.map(file, pageTables);
+    return MappedMedium.map(file);
   }
 
   @Override

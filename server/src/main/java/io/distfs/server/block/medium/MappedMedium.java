@@ -11,11 +11,9 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * A block file mapped whole, shared between threads; it is written by pwrite(2). Thread-safe.
+ * A block file, mapped whole for reading its tables. All else uses its descriptors. Thread-safe.
  *
  * <p>force() is fdatasync(2): on Linux mapping and file share their pages, so it writes what was
  * stored through either and reports its write errors exactly once, as msync(2) would. It also makes
@@ -24,38 +22,29 @@ import org.slf4j.LoggerFactory;
  * in words only, and an interrupted thread closes it for all.
  */
 final class MappedMedium implements BlockFileMedium {
-  private static final Logger LOG = LoggerFactory.getLogger(MappedMedium.class);
-
   private final RawFile file;
   private final String name;
   private final Arena arena;
   private final MemorySegment memory;
-  private final DataMapping data;
   private final @Nullable DirectIo direct;
 
-  private MappedMedium(
-      Path path, RawFile file, Arena arena, MemorySegment memory, DataMapping data) {
+  private MappedMedium(Path path, RawFile file, Arena arena, MemorySegment memory) {
     this.name = path.toString();
-    this.data = data;
     this.file = file;
     this.direct = DirectIo.open(path);
     this.arena = arena;
     this.memory = memory;
   }
 
-  /**
-   * Maps a file whose bytes all have their place on disk.
-   *
-   * @param tables bounds what reading data leaves behind
-   */
+  /** Maps a file whose bytes all have their place on disk. */
   @SuppressWarnings("MustBeClosedChecker") // closed by close(), or here when mapping fails
-  static MappedMedium map(Path path, PageTables tables) {
+  static MappedMedium map(Path path) {
     RawFile file = RawFile.open(path, 0);
     Arena arena = Arena.ofShared();
     try (FileChannel channel =
         FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
       MemorySegment memory = channel.map(FileChannel.MapMode.READ_WRITE, 0, channel.size(), arena);
-      return new MappedMedium(path, file, arena, memory, new DataMapping(file, tables));
+      return new MappedMedium(path, file, arena, memory);
     } catch (IOException e) {
       arena.close();
       file.close();
@@ -69,29 +58,8 @@ final class MappedMedium implements BlockFileMedium {
   }
 
   @Override
-  public DataRange range(long offset, int bytes, boolean load) throws IOException {
-    DataRange range = mapped(offset, bytes);
-    boolean kept = false;
-    try {
-      if (load) {
-        MappedPages.load(range.memory());
-      }
-      kept = true;
-      return range;
-    } finally {
-      if (!kept) {
-        range.close();
-      }
-    }
-  }
-
-  private DataRange mapped(long offset, int bytes) {
-    try {
-      return data.range(offset, bytes);
-    } catch (IOException e) { // too many maps, or an interrupted thread: the first one does, too
-      LOG.debug("{}: read through its first mapping", name, e);
-      return new DataRange(memory.asSlice(offset, bytes), () -> {});
-    }
+  public DataRange.Pending range(long offset, int bytes, boolean cached, ReadBatch batch) {
+    return batch.add(cached || direct == null ? file : direct.file(), offset, bytes);
   }
 
   @Override
@@ -138,7 +106,6 @@ final class MappedMedium implements BlockFileMedium {
 
   @Override
   public void close() {
-    data.close();
     arena.close();
     file.close();
     if (direct != null) {

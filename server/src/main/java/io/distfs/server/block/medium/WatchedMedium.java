@@ -12,8 +12,9 @@ record WatchedMedium(BlockFileMedium medium, IoWatch watch) implements BlockFile
   }
 
   @Override
-  public DataRange range(long offset, int bytes, boolean load) throws IOException {
-    return watch.get(() -> medium.range(offset, bytes, load));
+  public DataRange.Pending range(long offset, int bytes, boolean cached, ReadBatch batch) {
+    DataRange.Pending read = medium.range(offset, bytes, cached, batch);
+    return () -> watch.get(read::await);
   }
 
   @Override
