@@ -54,7 +54,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The filesystem as this client's front end sees it. Thread-safe. */
-final class DistfsVfs implements Vfs {
+final class DistfsVfs implements Vfs, PendingReads {
   private static final Logger LOG = LoggerFactory.getLogger(DistfsVfs.class);
 
   /** With no data at stake, closing waits out a failover but no outage: the session expires. */

@@ -1,6 +1,5 @@
 package io.distfs.client.vfs;
 
-import io.distfs.client.file.PendingRead;
 import io.distfs.shared.Supported;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -196,12 +195,6 @@ public interface Vfs extends AutoCloseable {
 
   /** pread(2): fills the buffer's remaining bytes; returns how many, 0 at the end of the file. */
   int read(OpenFile file, long offset, ByteBuffer destination);
-
-  /** Internal: as {@link #read}, but may return before the blocks have arrived. */
-  default PendingRead beginRead(OpenFile file, long offset, ByteBuffer destination) {
-    int count = read(file, offset, destination);
-    return () -> count;
-  }
 
   /**
    * pwrite(2): takes all remaining bytes. With O_APPEND the offset does not count: the bytes lie

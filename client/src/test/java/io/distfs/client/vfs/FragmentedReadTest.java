@@ -101,7 +101,7 @@ class FragmentedReadTest {
   void readIsFilledWithoutAThreadThatWaits(int writes) {
     Vfs.OpenFile file = fragment(writes, PAGE);
     ByteBuffer bytes = ByteBuffer.allocate(REQUEST);
-    PendingRead read = reader.vfs.beginRead(file, SIZE / 2, bytes);
+    PendingRead read = PendingReads.of(reader.vfs).beginRead(file, SIZE / 2, bytes);
     AtomicInteger waits = new AtomicInteger();
     BeforeWait.run(waits::incrementAndGet);
 

@@ -3,6 +3,7 @@ package io.distfs.mount.pagecache;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.distfs.client.call.Waiting;
 import io.distfs.client.file.PendingRead;
+import io.distfs.client.vfs.PendingReads;
 import io.distfs.client.vfs.Vfs;
 import io.distfs.mount.pagecache.ShortReads.Read;
 import io.distfs.mount.pagecache.ShortReads.Verdict;
@@ -223,7 +224,8 @@ final class PageReads {
         return new Fetch(
             begun,
             pages,
-            vfs.beginRead(request.file(), request.offset(), request.buffer().duplicate()));
+            PendingReads.of(vfs)
+                .beginRead(request.file(), request.offset(), request.buffer().duplicate()));
       } catch (RuntimeException | Error e) {
         return new Fetch(
             begun,

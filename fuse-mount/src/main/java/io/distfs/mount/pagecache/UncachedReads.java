@@ -1,6 +1,7 @@
 package io.distfs.mount.pagecache;
 
 import io.distfs.client.file.PendingRead;
+import io.distfs.client.vfs.PendingReads;
 import io.distfs.client.vfs.Vfs;
 import io.distfs.client.vfs.Vfs.OpenFile;
 
@@ -16,7 +17,7 @@ final class UncachedReads {
   static void read(Vfs vfs, IoRequest request) {
     OpenFile file = request.file();
     long offset = request.offset();
-    PendingRead read = vfs.beginRead(file, offset, request.buffer().duplicate());
+    PendingRead read = PendingReads.of(vfs).beginRead(file, offset, request.buffer().duplicate());
     Runnable respond =
         () -> {
           int count = read.await();

@@ -228,7 +228,7 @@ class StalledCallersTest {
             Vfs.class.getClassLoader(),
             new Class<?>[] {Vfs.class},
             (_, method, arguments) -> {
-              if (method.getName().equals("beginRead") && isReading.complete(null)) {
+              if (method.getName().equals("read") && isReading.complete(null)) {
                 Cluster.sleep(Duration.ofMillis(80));
               }
               try {
