@@ -3,6 +3,7 @@ package io.distfs.client.cache;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.distfs.client.clock.ClientClock;
 import io.distfs.shared.fs.Attributes;
+import io.distfs.shared.fs.FileType;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.runtime.Scheduler;
 import java.util.LinkedHashMap;
@@ -42,8 +43,13 @@ public final class AttributeCache {
   @GuardedBy("lock")
   private long othersInvalidatedNanos;
 
-  /** Attributes as told; not believed any more once the inode has changed in a way not known. */
-  private record Entry(Attributes attributes, long askedNanos, boolean isBelieved) {}
+  /**
+   * Attributes as told; not believed any more once the inode has changed in a way not known.
+   *
+   * @param isUnleased whether they are a directory's, and came without a lease
+   */
+  private record Entry(
+      Attributes attributes, long askedNanos, boolean isBelieved, boolean isUnleased) {}
 
   public AttributeCache(ClientClock clock, Validity validity) {
     this.clock = clock;
@@ -65,7 +71,9 @@ public final class AttributeCache {
       }
       boolean believed =
           askedNanos - invalidatedNanos.getOrDefault(inode, othersInvalidatedNanos) >= 0;
-      entries.put(inode, new Entry(attributes, askedNanos, believed), isPrefetched);
+      boolean isUnleased =
+          believed && attributes.type() == FileType.DIRECTORY && !validity.holds(inode, askedNanos);
+      entries.put(inode, new Entry(attributes, askedNanos, believed, isUnleased), isPrefetched);
       return attributes;
     } finally {
       lock.unlock();
@@ -94,6 +102,19 @@ public final class AttributeCache {
     }
   }
 
+  /** A directory's attributes that came without a lease within that time, or null. */
+  public @Nullable Attributes unleased(InodeId directory, long ageNanosMax) {
+    lock.lock();
+    try {
+      Entry entry = entries.peek(directory);
+      return entry != null && entry.isUnleased && clock.nanos() - entry.askedNanos < ageNanosMax
+          ? entry.attributes
+          : null;
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /** Whether it may be believed that the inode has no extended attributes. */
   public boolean isBare(InodeId inode) {
     lock.lock();
@@ -113,7 +134,7 @@ public final class AttributeCache {
       if (invalidatedNanos.size() > INVALIDATIONS_MAX) {
         othersInvalidatedNanos = invalidatedNanos.pollFirstEntry().getValue();
       }
-      entries.update(inode, entry -> new Entry(entry.attributes, entry.askedNanos, false));
+      entries.update(inode, entry -> new Entry(entry.attributes, entry.askedNanos, false, false));
     } finally {
       lock.unlock();
     }

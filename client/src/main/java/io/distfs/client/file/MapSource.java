@@ -6,18 +6,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Internal: file maps that need no request of their own. Thread-safe. */
-@FunctionalInterface
 public interface MapSource {
-  /** Has none. */
-  MapSource NONE = _ -> null;
-
   /** The whole map of a regular file, valid at some moment during the call, or null. May block. */
   @Nullable FileMap takeMap(InodeId inode);
+
+  /** As {@link #takeMap}, but starts no prefetch and does not block. */
+  @Nullable FileMap takeCachedMap(InodeId inode);
 
   /**
    * A file of this size was read whole. Returns those that are likely to follow. Does not block.
    */
-  default List<FileMap> mapsAfter(InodeId inode, long bytes) {
-    return List.of();
-  }
+  List<FileMap> mapsAfter(InodeId inode, long bytes);
 }

@@ -52,12 +52,13 @@ final class OpenInode implements WriteBehind.Gathering {
   private final ReentrantReadWriteLock order = Scheduler.current().newReadWriteLock();
   private final FileContent content;
   private final WriteErrors errors;
+  private final MapSource prefetched;
 
   /** When what is known of the content was last asked for, or was certain. */
   private volatile long askedNanos;
 
-  /** Serves the first request for the map only: later ones want a newer map, or more of it. */
-  private volatile MapSource prefetched;
+  /** The content that the last map described; null before the first. */
+  private volatile Attributes.@Nullable Content mapped;
 
   private final AtomicLong writeCount = new AtomicLong();
   private volatile @Nullable InodeId directory;
@@ -131,12 +132,19 @@ final class OpenInode implements WriteBehind.Gathering {
    */
   FileMap askMap(long from, long bytes) {
     long asked = parts.clock().nanos();
-    FileMap whole = prefetched.takeMap(inode());
-    prefetched = MapSource.NONE;
+    FileMap whole = takePrefetched();
     FileMap map = whole != null ? whole : queryMap(from, bytes);
+    mapped = map.attributes().content();
     content.told(known -> known.learned(map, whole != null ? 0 : from));
     askedNanos = asked; // of one version all that is known is right, or all is old
     return map;
+  }
+
+  /** A second request about the same content wants newer block locations, which no lease covers. */
+  private @Nullable FileMap takePrefetched() {
+    Attributes.Content last = mapped;
+    FileMap map = last == null ? prefetched.takeMap(inode()) : prefetched.takeCachedMap(inode());
+    return map == null || map.attributes().content().equals(last) ? null : map;
   }
 
   /**

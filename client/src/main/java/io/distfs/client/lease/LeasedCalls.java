@@ -17,6 +17,7 @@ import io.distfs.shared.message.AwaitLease;
 import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Generation;
+import io.distfs.shared.message.LeasedKeepAlive;
 import io.distfs.shared.message.LeasedOutcome;
 import io.distfs.shared.message.LeasedQuery;
 import io.distfs.shared.message.Mutation;
@@ -75,7 +76,7 @@ public final class LeasedCalls implements MetaCalls {
     long asked = clock.nanos();
     if (query instanceof Query.Lookup lookup && isUntouched(lookup)) {
       // So who makes or removes files does not wait for a commit with each other name there.
-      Query alone = new Query.Lookup(lookup.base(), lookup.names(), 0);
+      Query alone = lookup.withoutPage();
       return ask(to, alone, deadline)
           .thenCompose(
               answer ->
@@ -159,12 +160,12 @@ public final class LeasedCalls implements MetaCalls {
   private CompletableFuture<Answer> ask(HostPort to, Query query, Duration deadline) {
     SessionId session = held.session();
     if (session == null) {
-      return calls.query(to, query, deadline);
+      return calls.query(to, supported(query), deadline);
     }
     long asked = clock.nanos();
     Generation sureOf = QueryFootprint.of(query).takesLeases() ? held.sureOf() : Generation.NONE;
     return calls
-        .query(to, new LeasedQuery(session, sureOf, query), deadline)
+        .query(to, new LeasedQuery(session, sureOf, supported(query)), deadline)
         .thenApply(
             reply -> {
               // What only this client may change stays true, also while it is wanted back.
@@ -175,6 +176,19 @@ public final class LeasedCalls implements MetaCalls {
               held.answered(reply.generation(), reply.leases(), told, asked);
               return reply.answer();
             });
+  }
+
+  /** A leader of 0.4.0 rejects a query that asks for a map along with attributes. */
+  private Query supported(Query query) {
+    if (writes.hasHint(LeasedKeepAlive.Hint.SAFE_DEFAULTS)) {
+      return query;
+    }
+    return switch (query) {
+      case Query.Lookup lookup ->
+          new Query.Lookup(lookup.base(), lookup.names(), lookup.pageEntries());
+      case Query.GetAttributes get -> new Query.GetAttributes(get.inode());
+      default -> query;
+    };
   }
 
   @Override

@@ -18,6 +18,7 @@ import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.fs.SnapshotInfo;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.id.SnapshotIds;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Query;
@@ -194,6 +195,14 @@ public final class MetadataCache implements CacheView, FileParts.AttributeSink {
   public @Nullable Attributes lastKnown(InodeId directory, FileName name) {
     InodeId inode = lastTarget(directory, name);
     return inode == null ? null : attributes.last(inode);
+  }
+
+  /** See {@code Vfs.unleasedDirectory}. */
+  public @Nullable Attributes unleasedDirectory(InodeId parent, FileName name, long ageNanosMax) {
+    return entry(parent, name) instanceof NameCache.Known.Found found
+            && !SnapshotIds.isVirtual(found.inode())
+        ? attributes.unleased(found.inode(), ageNanosMax)
+        : null;
   }
 
   @Nullable InodeId lastTarget(InodeId directory, FileName name) {

@@ -29,7 +29,6 @@ final class PrefetchedMaps {
   }
 
   void add(FileMap map, long sentNanos) {
-    cache.fillPrefetched(map.attributes(), sentNanos);
     lock.lock();
     try {
       entries.put(map.attributes().inode(), new Entry(map, sentNanos), true);

@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +48,11 @@ public final class Prefetcher implements MapSource {
   /** A caller waits no longer for a request, whose leader may be gone. */
   private static final long WAIT_MILLIS_MAX = 2000;
 
+  /**
+   * After a file has needed its map, so many come with attributes. A run of stats wastes no more.
+   */
+  private static final int EARLY_MAPS_MAX = 4;
+
   private final MetadataClient metadata;
   private final MetadataCache cache;
   private final ClientClock clock;
@@ -55,6 +61,7 @@ public final class Prefetcher implements MapSource {
   private final PrefetchedMaps maps;
   private final ListingPolicy listings;
   private final Map<InodeId, CompletableFuture<Void>> inFlight = new ConcurrentHashMap<>();
+  private final AtomicInteger earlyMapsLeft = new AtomicInteger();
   private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
@@ -94,9 +101,26 @@ public final class Prefetcher implements MapSource {
 
   @Override
   public @Nullable FileMap takeMap(InodeId inode) {
+    demand(Kind.MAP, inode, false);
+    return takeCachedMap(inode);
+  }
+
+  @Override
+  public @Nullable FileMap takeCachedMap(InodeId inode) {
+    earlyMapsLeft.set(EARLY_MAPS_MAX);
     FileMap map = map(inode, FileType.REGULAR);
     maps.remove(inode); // the open file caches it from here on
     return map;
+  }
+
+  /** Whether a file whose attributes are requested is likely to be read, as recent ones were. */
+  boolean wantsMapWithAttributes() {
+    return validity.isByLease() && earlyMapsLeft.get() > 0;
+  }
+
+  void receivedWithAttributes(FileMap map, long sentNanos) {
+    earlyMapsLeft.decrementAndGet();
+    maps.add(metadata.readable(map), sentNanos);
   }
 
   @Override
@@ -111,6 +135,7 @@ public final class Prefetcher implements MapSource {
 
   /** The target of a symlink, or null. */
   @Nullable ByteString target(InodeId link) {
+    demand(Kind.MAP, link, false);
     FileMap map = map(link, FileType.SYMLINK);
     return map != null && map.segments().getFirst() instanceof InlineSegment target
         ? target.data()
@@ -118,7 +143,6 @@ public final class Prefetcher implements MapSource {
   }
 
   private @Nullable FileMap map(InodeId inode, FileType type) {
-    demand(Kind.MAP, inode, false);
     FileMap map = maps.get(inode);
     return map != null && map.attributes().type() == type ? map : null;
   }
@@ -303,12 +327,17 @@ public final class Prefetcher implements MapSource {
       switch (query) {
         case Query.GetInodes _ ->
             fetchMaps(query).forEach(map -> cache.fillPrefetched(map.attributes(), sentNanos));
-        case Query.GetFileMaps _ -> fetchMaps(query).forEach(map -> maps.add(map, sentNanos));
+        case Query.GetFileMaps _ -> fetchMaps(query).forEach(map -> addPrefetched(map, sentNanos));
         case Query.GetListings _, Query.GetNames _ -> fetchListings(query, sentNanos);
       }
     } catch (FsException e) {
       LOG.debug("prefetch of {} inodes failed: {}", query.inodes().size(), e.getMessage());
     }
+  }
+
+  private void addPrefetched(FileMap map, long sentNanos) {
+    cache.fillPrefetched(map.attributes(), sentNanos);
+    maps.add(map, sentNanos);
   }
 
   private List<FileMap> fetchMaps(Query.Prefetch query) {

@@ -8,6 +8,7 @@ import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.ByteString;
+import io.distfs.shared.fs.FileMap;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.id.InodeId;
@@ -222,10 +223,16 @@ public final class Resolver {
   }
 
   private Attributes askAttributes(InodeId inode, long asked) {
-    if (metadata.query(new Query.GetAttributes(inode)) instanceof Answer.Node node) {
-      return cache.fill(node.attributes(), asked);
-    }
-    throw new FsException(Errno.EPROTO, "unexpected response to getattr of inode " + inode);
+    Query query = new Query.GetAttributes(inode, prefetcher.wantsMapWithAttributes());
+    return switch (metadata.query(query)) {
+      case Answer.Node node -> cache.fill(node.attributes(), asked);
+      case Answer.Map(FileMap map) -> {
+        prefetcher.receivedWithAttributes(map, asked);
+        yield cache.fill(map.attributes(), asked);
+      }
+      default ->
+          throw new FsException(Errno.EPROTO, "unexpected response to getattr of inode " + inode);
+    };
   }
 
   private @Nullable Attributes cached(InodeId parent, FileName name) {
@@ -274,7 +281,8 @@ public final class Resolver {
   private Attributes ask(InodeId base, List<FileName> path, int page) {
     long asked = clock.nanos();
     int baseStamp = cache.stamp(base);
-    if (!(metadata.query(new Query.Lookup(base, path, page)) instanceof Answer.Chain chain)) {
+    Query lookup = new Query.Lookup(base, path, page, prefetcher.wantsMapWithAttributes());
+    if (!(metadata.query(lookup) instanceof Answer.Chain chain)) {
       throw new FsException(Errno.EPROTO, "unexpected response to lookup of " + path);
     }
     InodeId at = base;
@@ -284,6 +292,9 @@ public final class Resolver {
       int stamp = i == 0 ? baseStamp : cache.stamp(at);
       cache.fillEntry(at, path.get(i), step.inode(), stamp, asked);
       at = step.inode();
+    }
+    if (chain.map() != null) {
+      prefetcher.receivedWithAttributes(chain.map(), asked);
     }
     boolean found = chain.stop() == Errno.OK;
     if (path.size() == 1) {

@@ -178,6 +178,11 @@ final class DistfsVfs implements Vfs, PendingReads {
   }
 
   @Override
+  public @Nullable Attributes unleasedDirectory(InodeId parent, FileName name, long ageNanosMax) {
+    return cache.unleasedDirectory(parent, name, Math.min(ageNanosMax, leases.believedNanos()));
+  }
+
+  @Override
   public @Nullable Attributes lastKnown(InodeId parent, FileName name) {
     Attributes last = cache.lastKnown(parent, name);
     return last == null ? null : merged(last);

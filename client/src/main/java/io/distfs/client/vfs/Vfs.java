@@ -57,6 +57,15 @@ public interface Vfs extends AutoCloseable {
   }
 
   /**
+   * Internal: the directory that an entry certainly leads to, if the leader has just withheld its
+   * lease; else null. Sends no query. The attributes may be stale by up to the given age, so the
+   * caller must not cache them, and calls {@link #getAttributes} where they matter.
+   */
+  default @Nullable Attributes unleasedDirectory(InodeId parent, FileName name, long ageNanosMax) {
+    return null;
+  }
+
+  /**
    * What a name led to when a server was last heard, for who cannot wait for one; null if that is
    * not remembered. Asks nobody.
    */

@@ -51,6 +51,9 @@ public final class FakeLeases {
   /** Whether inline data is at its cap, with free space for blocks. */
   public volatile boolean isInlineFull;
 
+  /** None, as from a leader of 0.4.0, unless a test sets some. */
+  public volatile Set<LeasedKeepAlive.Hint> hints = Set.of();
+
   /** What the leader says its clock shows, if anything. */
   public volatile @Nullable Timestamp time;
 
@@ -102,7 +105,7 @@ public final class FakeLeases {
         time,
         true,
         isInlineFull,
-        Set.of());
+        hints);
   }
 
   /** Those of the inodes that another session has leased. */

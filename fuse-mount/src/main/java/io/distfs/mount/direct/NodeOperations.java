@@ -103,6 +103,9 @@ final class NodeOperations {
       replies.absent(exchange);
       return;
     }
+    if (replies.unleasedDirectory(exchange, name)) {
+      return;
+    }
     Attributes found;
     try {
       found = vfs.lookup(parent, name);

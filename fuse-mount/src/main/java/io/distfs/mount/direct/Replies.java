@@ -128,6 +128,15 @@ final class Replies {
     entry(exchange, attributes, beliefs.uncached(exchange.nodeId(), exchange.pid(), attributes));
   }
 
+  /** Responds to a lookup if {@link Beliefs#unleasedDirectory} can; returns whether it did. */
+  boolean unleasedDirectory(Exchange exchange, FileName name) {
+    Attributes directory = beliefs.unleasedDirectory(exchange.node(), name);
+    if (directory != null) {
+      doubtful(exchange, directory);
+    }
+    return directory != null;
+  }
+
   /** Answers that a name does not exist; and will not for a while, where that may be believed. */
   void absent(Exchange exchange) {
     long believedNanos = beliefs.absenceNanos(exchange.node());

@@ -5,6 +5,7 @@ import io.distfs.client.vfs.Vfs;
 import io.distfs.mount.adapter.DirectoryNodes;
 import io.distfs.mount.adapter.FuseSettings;
 import io.distfs.shared.fs.Attributes;
+import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.id.InodeId;
 import java.time.Duration;
@@ -73,6 +74,15 @@ public final class Beliefs {
       Waiting.pause(Duration.ofNanos(placement.delayNanos()));
     }
     return placement.node();
+  }
+
+  /**
+   * Attributes for an {@link #uncached} entry that needs no query, or null. The kernel sends
+   * GETATTR before it searches or stats the directory. Its other checks see attributes that are no
+   * older than those behind a cached dentry.
+   */
+  public @Nullable Attributes unleasedDirectory(InodeId parent, FileName name) {
+    return vfs.unleasedDirectory(parent, name, entryNanos);
   }
 
   /** An entry of a listing. */

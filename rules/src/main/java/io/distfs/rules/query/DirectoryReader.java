@@ -50,7 +50,11 @@ final class DirectoryReader {
       Inode found = linked(records, entry.inode());
       steps.add(found.attributes());
       if (last) {
-        return new Answer.Chain(steps, Errno.OK, page);
+        return new Answer.Chain(
+            steps,
+            Errno.OK,
+            page,
+            query.withMap() ? FileMapReader.readSmall(records, found) : null);
       }
       directory = found;
     }

@@ -28,6 +28,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Where a range of a file lies, a bounded piece at a time. Stateless. */
 final class FileMapReader {
@@ -63,6 +64,20 @@ final class FileMapReader {
       }
     }
     return new Answer.Maps(maps);
+  }
+
+  /**
+   * The whole map that comes with attributes; null for other types, and for a large or fragmented
+   * file.
+   */
+  static @Nullable FileMap readSmall(Records records, Inode inode) {
+    if (!inode.isRegular()
+        || inode.size > Query.SMALL_FILE_BYTES_MAX
+        || inode.orphanSequence != 0) {
+      return null;
+    }
+    FileMap map = fromStart(records, inode);
+    return map.end() == Long.MAX_VALUE ? map : null;
   }
 
   static Answer readAttributes(Records records, Query.GetInodes query) {

@@ -17,6 +17,7 @@ import io.distfs.rules.row.Xattrs;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.AccessListNames;
 import io.distfs.shared.fs.ByteString;
+import io.distfs.shared.fs.FileMap;
 import io.distfs.shared.fs.FilesystemStatistics;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Answer;
@@ -64,7 +65,7 @@ public final class NamespaceReader {
     try {
       return switch (query) {
         case Query.Lookup lookup -> DirectoryReader.lookup(records, lookup);
-        case Query.GetAttributes get -> new Answer.Node(records.require(get.inode()).attributes());
+        case Query.GetAttributes get -> getAttributes(get);
         case Query.ReadDirectory read -> DirectoryReader.list(records, read);
         case Query.ReadDirectories read -> DirectoryReader.listAll(records, read);
         case Query.ChangedDirectories changed -> ChangeReader.read(records.reader(), changed);
@@ -111,6 +112,12 @@ public final class NamespaceReader {
         ? new Answer.Room(
             room.spareBytes(), room.newBytes(), new StoredSettings(records.reader()).hasAny())
         : answer;
+  }
+
+  private Answer getAttributes(Query.GetAttributes query) {
+    Inode inode = records.require(query.inode());
+    FileMap map = query.withMap() ? FileMapReader.readSmall(records, inode) : null;
+    return map != null ? new Answer.Map(map) : new Answer.Node(inode.attributes());
   }
 
   private Answer readLink(Query.ReadLink query) {

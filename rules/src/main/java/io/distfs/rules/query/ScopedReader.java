@@ -11,6 +11,7 @@ import io.distfs.rules.row.UnflushedMounts;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.ByteString;
+import io.distfs.shared.fs.FileMap;
 import io.distfs.shared.fs.XattrNamespace;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.id.SnapshotIds;
@@ -116,6 +117,8 @@ public final class ScopedReader {
   private Answer trim(Query query, Answer answer) {
     return switch (answer) {
       case Answer.Chain chain -> trim((Query.Lookup) query, chain);
+      case Answer.Map(FileMap map) when query instanceof Query.GetAttributes && !mayRead(map) ->
+          new Answer.Node(map.attributes());
       case Answer.Listing listing -> trim(listing);
       case Answer.Listings all ->
           new Answer.Listings(all.listings().stream().map(this::trim).toList());
@@ -147,7 +150,7 @@ public final class ScopedReader {
     };
   }
 
-  /** All that a walk finds lies in the tree, but modes may close a directory on the way. */
+  /** All that a walk finds lies in the tree, but modes may close a directory, or the file. */
   private Answer trim(Query.Lookup query, Answer.Chain chain) {
     if (!scope.mapping().isMapping()) {
       return chain;
@@ -158,9 +161,17 @@ public final class ScopedReader {
       searched = step.inode();
       Refusal.when(!rule.permits(searched, Need.Access.SEARCH), Errno.EACCES);
     }
-    return chain.page().isEmpty() || rule.permits(searched, Need.Access.LIST)
-        ? chain
-        : new Answer.Chain(chain.steps(), chain.stop(), List.of());
+    boolean mayList = chain.page().isEmpty() || rule.permits(searched, Need.Access.LIST);
+    FileMap map = chain.map();
+    return new Answer.Chain(
+        chain.steps(),
+        chain.stop(),
+        mayList ? chain.page() : List.of(),
+        map != null && mayRead(map) ? map : null);
+  }
+
+  private boolean mayRead(FileMap map) {
+    return rule.permits(map.attributes().inode(), Need.Access.READ);
   }
 
   private Answer.Listing trim(Answer.Listing listing) {

@@ -62,6 +62,12 @@ final class QueryCosts {
         stated("prefetch maps" + where, new Query.GetFileMaps(files), DEPTH),
         // It gives up after GetFileMaps.SEGMENTS_MAX.
         stated("prefetch the map" + where, new Query.GetFileMaps(List.of(file)), DEPTH, EXTENTS),
+        stated(
+            "lookup with the map" + where,
+            new Query.Lookup(directories.getFirst(), List.of(FileName.of("f")), 0, true),
+            DEPTH),
+        stated("stat with the map" + where, new Query.GetAttributes(files.getFirst(), true), DEPTH),
+        stated("stat of a large file" + where, new Query.GetAttributes(file, true), DEPTH),
         stated("map" + where, new Query.GetFileMap(file, 0, HostileTree.EXTENT_BYTES), DEPTH),
         stated("inline data" + where, new Query.GetInlineData(file), DEPTH),
         stated("readlink" + where, new Query.ReadLink(view.apply(tree.symlink)), DEPTH),

@@ -75,6 +75,35 @@ class QueryTest {
   }
 
   @Test
+  void aSmallFileComesWithItsMapOnRequest() {
+    InodeId small = fileOf("small", 1, Query.SMALL_FILE_BYTES_MAX);
+    Answer.Map whole = (Answer.Map) ask(new Query.GetFileMap(small, 0, Long.MAX_VALUE));
+
+    assertThat(lookupWithMap("small").map()).isEqualTo(whole.map());
+    assertThat(ask(new Query.GetAttributes(small, true))).isEqualTo(whole);
+    assertThat(lookup(ROOT, 0, "small").map()).isNull();
+  }
+
+  @Test
+  void otherTypesAndLargeOrFragmentedFilesComeWithoutTheirMaps() {
+    InodeId _ = fileOf("large", 2, Query.SMALL_FILE_BYTES_MAX / 3 + 1);
+    InodeId _ = fileOf("fragmented", Query.GetFileMaps.SEGMENTS_MAX + 1, 1);
+    InodeId _ = scenario.symlink(ROOT, "symlink");
+
+    for (String name : List.of("large", "fragmented", "symlink", "a")) {
+      Answer.Chain chain = lookupWithMap(name);
+      Attributes found = chain.steps().getLast();
+      assertThat(chain.map()).as(name).isNull();
+      assertThat(ask(new Query.GetAttributes(found.inode(), true)))
+          .isEqualTo(new Answer.Node(found));
+    }
+  }
+
+  private Answer.Chain lookupWithMap(String name) {
+    return (Answer.Chain) ask(new Query.Lookup(ROOT, List.of(FileName.of(name)), 0, true));
+  }
+
+  @Test
   void prefetchedMapsEndBeforeOneMebibyte() {
     List<InodeId> files =
         IntStream.range(0, 20).mapToObj(i -> fileOf("f" + i, 1, 64 << 10)).toList();

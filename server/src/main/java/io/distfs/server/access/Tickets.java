@@ -59,6 +59,7 @@ public final class Tickets {
       case Answer.Map(FileMap map) -> new Answer.Map(attach(key, map));
       case Answer.Maps(List<FileMap> maps) ->
           new Answer.Maps(maps.stream().map(map -> attach(key, map)).toList());
+      case Answer.Chain chain when chain.map() != null -> chain.withMap(attach(key, chain.map()));
       default -> answer;
     };
   }

@@ -172,7 +172,7 @@ public final class QueryService {
   /** The part of a query that its sender needs; null if that is all of it. */
   private static @Nullable Query withoutPrefetch(Query query) {
     return query instanceof Query.Lookup lookup && lookup.pageEntries() > 0
-        ? new Query.Lookup(lookup.base(), lookup.names(), 0)
+        ? lookup.withoutPage()
         : null;
   }
 

@@ -29,11 +29,21 @@ public sealed interface Answer {
    * @param stop {@link Errno#OK} if all names were found; else why the walk ended after the last
    *     step (ENOENT, ENOTDIR)
    * @param page entries of the last directory reached, each with its attributes
+   * @param map the whole map of the last step, if the query asked for it and the file is small
    */
-  record Chain(List<Attributes> steps, Errno stop, List<DirectoryEntry> page) implements Answer {
+  record Chain(List<Attributes> steps, Errno stop, List<DirectoryEntry> page, @Nullable FileMap map)
+      implements Answer {
     public Chain {
       steps = List.copyOf(steps);
       page = List.copyOf(page);
+    }
+
+    public Chain(List<Attributes> steps, Errno stop, List<DirectoryEntry> page) {
+      this(steps, stop, page, null);
+    }
+
+    public Chain withMap(FileMap file) {
+      return new Chain(steps, stop, page, file);
     }
   }
 

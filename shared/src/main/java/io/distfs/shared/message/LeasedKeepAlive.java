@@ -35,7 +35,7 @@ public record LeasedKeepAlive(
     /** Some quota limits files, and the servers know {@link SessionMode#BOUNDED_CREATES}. */
     FILE_LIMITS,
 
-    /** Feature level 17 is enabled: writes may carry a condition. */
+    /** Feature level 17 is enabled: writes may carry a condition, and queries ask for maps. */
     SAFE_DEFAULTS
   }
 

@@ -25,6 +25,9 @@ public sealed interface Query {
   /** Greatest number of directories asked for at once. */
   int DIRECTORIES_MAX = 64;
 
+  /** The largest file whose attributes come with its map. It bounds the inline data. */
+  int SMALL_FILE_BYTES_MAX = 64 << 10;
+
   /**
    * Walks names from a directory and reports each step; symlinks are not followed. Answer {@link
    * Answer.Chain}.
@@ -33,15 +36,34 @@ public sealed interface Query {
    * @param pageEntries also report up to this many entries, with attributes, of the directory that
    *     holds the last name, in name order from that name on and then from the first one; 0 for
    *     none, at most {@link #PAGE_MAX}
+   * @param withMap also report the whole map of a small regular file at the end of the walk. Only
+   *     from {@link FeatureLevel#SAFE_DEFAULTS} on
    */
-  record Lookup(InodeId base, List<FileName> names, int pageEntries) implements Query {
+  record Lookup(InodeId base, List<FileName> names, int pageEntries, boolean withMap)
+      implements Query {
     public Lookup {
       names = List.copyOf(names);
     }
+
+    public Lookup(InodeId base, List<FileName> names, int pageEntries) {
+      this(base, names, pageEntries, false);
+    }
+
+    public Lookup withoutPage() {
+      return new Lookup(base, names, 0, withMap);
+    }
   }
 
-  /** stat: answer {@link Answer.Node}; ESTALE if the inode does not exist. */
-  record GetAttributes(InodeId inode) implements Query {}
+  /**
+   * stat: answer {@link Answer.Node}; ESTALE if the inode does not exist.
+   *
+   * @param withMap as in {@link Lookup}: the response for a small file is {@link Answer.Map}
+   */
+  record GetAttributes(InodeId inode, boolean withMap) implements Query {
+    public GetAttributes(InodeId inode) {
+      this(inode, false);
+    }
+  }
 
   /**
    * Entries of a directory behind a cookie, in cookie order. Answer {@link Answer.Listing}.

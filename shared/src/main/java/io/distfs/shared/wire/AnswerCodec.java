@@ -9,6 +9,7 @@ import static io.distfs.shared.wire.Codecs.list8;
 import static io.distfs.shared.wire.ErrnoCodec.ERRNO;
 import static io.distfs.shared.wire.IdCodec.INODE;
 
+import io.distfs.shared.fs.FileMap;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Answer.Bytes;
 import io.distfs.shared.message.Answer.Chain;
@@ -25,6 +26,7 @@ import io.distfs.shared.message.Answer.Room;
 import io.distfs.shared.message.Answer.Settings;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Query;
+import java.util.Objects;
 
 /** Bytes of the response to a query. Stateless. */
 public final class AnswerCodec {
@@ -56,6 +58,7 @@ public final class AnswerCodec {
           .addIf(90, Answer.Map.class, answer -> !answer.map().tickets().isEmpty(), map(true))
           .addIf(91, Maps.class, AnswerCodec::hasTickets, maps(true))
           .add(92, KeyScope.class, io -> new KeyScope(io.field(ScopeCodec.SCOPE, KeyScope::scope)))
+          .addIf(93, Chain.class, chain -> chain.map() != null, AnswerCodec::chainWithMap)
           .build();
 
   public static final WireCodec<Answer> MESSAGE = WireCodec.of("answer", ANSWER);
@@ -67,6 +70,16 @@ public final class AnswerCodec {
         io.field(list8("steps", Query.CHAIN_MAX, ATTRIBUTES), Chain::steps),
         io.field(ERRNO, Chain::stop),
         io.field(DirectoryEntryCodec.PAGE, Chain::page));
+  }
+
+  private static Chain chainWithMap(FieldIo<Chain> io) {
+    Chain chain = chain(io);
+    boolean hasTickets = io.flag("tickets", sent -> !mapOf(sent).tickets().isEmpty());
+    return chain.withMap(io.field(FileMapCodec.of(hasTickets), AnswerCodec::mapOf));
+  }
+
+  private static FileMap mapOf(Chain chain) {
+    return Objects.requireNonNull(chain.map());
   }
 
   private static Listing listing(FieldIo<Listing> io) {

@@ -38,8 +38,8 @@ import java.util.List;
 public final class QueryCodec {
   static final Union<Query> QUERY =
       Union.of("query", Query.class)
-          .add(1, Lookup.class, QueryCodec::lookup)
-          .add(2, GetAttributes.class, QueryCodec::getAttributes)
+          .add(1, Lookup.class, io -> lookup(io, false))
+          .add(2, GetAttributes.class, io -> getAttributes(io, false))
           .add(3, ReadDirectory.class, QueryCodec::readDirectory)
           .add(4, ReadLink.class, io -> new ReadLink(io.field(INODE, ReadLink::inode)))
           .add(5, GetXattr.class, QueryCodec::getXattr)
@@ -70,6 +70,8 @@ public final class QueryCodec {
           .add(81, GetFileMap.class, QueryCodec::getFileMap)
           .add(82, GetFileMaps.class, QueryCodec::getFileMaps)
           .add(90, Query.GetScope.class, _ -> new Query.GetScope())
+          .addIf(91, Lookup.class, Lookup::withMap, io -> lookup(io, true))
+          .addIf(92, GetAttributes.class, GetAttributes::withMap, io -> getAttributes(io, true))
           .retire(7, 15, 22, 24)
           .build();
 
@@ -77,17 +79,18 @@ public final class QueryCodec {
 
   private QueryCodec() {}
 
-  private static Lookup lookup(FieldIo<Lookup> io) {
+  private static Lookup lookup(FieldIo<Lookup> io, boolean withMap) {
     InodeId base = io.field(INODE, Lookup::base);
     List<FileName> names = io.field(list8("names", Query.CHAIN_MAX, NAME), Lookup::names);
     if (names.isEmpty()) {
       io.rejectIfReading("names: want 1.." + Query.CHAIN_MAX + ", have 0");
     }
-    return new Lookup(base, names, io.u31("page entries", Query.PAGE_MAX, Lookup::pageEntries));
+    return new Lookup(
+        base, names, io.u31("page entries", Query.PAGE_MAX, Lookup::pageEntries), withMap);
   }
 
-  private static GetAttributes getAttributes(FieldIo<GetAttributes> io) {
-    return new GetAttributes(io.field(INODE, GetAttributes::inode));
+  private static GetAttributes getAttributes(FieldIo<GetAttributes> io, boolean withMap) {
+    return new GetAttributes(io.field(INODE, GetAttributes::inode), withMap);
   }
 
   private static ReadDirectory readDirectory(FieldIo<ReadDirectory> io) {

@@ -75,6 +75,8 @@ final class ReplySamples {
   static Map<String, Query> queries() {
     Map<String, Query> all = new LinkedHashMap<>();
     all.put("lookup", new Query.Lookup(InodeId.ROOT, List.of(NAME, ODD_NAME), 128));
+    all.put("lookup-with-map", new Query.Lookup(InodeId.ROOT, List.of(NAME), 0, true));
+    all.put("get-attributes-with-map", new Query.GetAttributes(new InodeId(34), true));
     all.put("list-lost-files", new Query.ListLostFiles(ByteString.of("p")));
     all.put("list-limits", new Query.ListLimits(SettingsOwner.user(7)));
     all.put("get-limits", new Query.GetLimits(new InodeId(9), Credentials.ROOT));
@@ -174,6 +176,11 @@ final class ReplySamples {
         new FileMap(FILE, List.of(INLINE, EXTENT), List.of(INFO), 12_288, List.of(Values.TICKET));
     all.put("map-with-tickets", new Answer.Map(ticketed));
     all.put("maps-with-tickets", new Answer.Maps(List.of(ticketed)));
+    Answer.Chain found = new Answer.Chain(List.of(FILE), Errno.OK, List.of());
+    all.put(
+        "chain-with-map",
+        found.withMap(new FileMap(FILE, List.of(INLINE), List.of(), Long.MAX_VALUE)));
+    all.put("chain-with-tickets", found.withMap(ticketed));
     all.put("key-scope", new Answer.KeyScope(Values.SCOPE));
     all.put(
         "map", new Answer.Map(new FileMap(FILE, List.of(INLINE, EXTENT), List.of(INFO), 12_288)));

@@ -17,6 +17,7 @@ import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.BlockInfo;
 import io.distfs.shared.fs.Credentials;
+import io.distfs.shared.fs.FileMap;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.NewMode;
 import io.distfs.shared.fs.StorageClass;
@@ -240,6 +241,14 @@ class ScopedKeysTest {
     new CrowdMember(rig.cluster, rig.host, CrowdMember.Type.MOUNT)
         .run(vfs -> own.forEach(file -> Homes.requireContent(vfs, file, SMALL_BYTES)));
     assertThat(received).hasValue((long) FILES * SMALL_BYTES);
+    MetadataClient scoped = rig.session(rig.host).metadata();
+    Query lookup = new Query.Lookup(rig.own, List.of(FileName.of("f" + (FILES - 1))), 0, true);
+    assertThat(Messages.find(scoped.query(lookup), FileMap.class))
+        .as("the same tickets, and no checksum of the pack")
+        .isEqualTo(
+            Messages.find(
+                scoped.query(new Query.GetFileMap(own.getLast(), 0, Long.MAX_VALUE)),
+                FileMap.class));
   }
 
   private static BlockInfo blockOf(MetadataClient metadata, InodeId file) {
@@ -391,6 +400,30 @@ class ScopedKeysTest {
     Homes.requireContent(outside, files.getFirst(), 2 * SMALL_BYTES);
     Cluster.sleep(Duration.ofSeconds(15));
     files.forEach(requireUnreachable);
+  }
+
+  @Test
+  void attributesComeWithAMapOnlyIfTheMappedUserMayRead(SimulatedNetwork network) {
+    Rig rig = new Rig(network, "");
+    var user = new Credentials(1000, 1000, List.of());
+    Host host = new Host("mapped");
+    ReachModel _ =
+        rig.confinement.enrol(host, new Scope(rig.own, Set.of(), new UserMapping.User(user)));
+    MetadataClient metadata = rig.session(host).metadata();
+
+    for (int mode : List.of(0100622, 0100644)) {
+      FileName name = FileName.of("f" + mode);
+      InodeId file = Homes.makeFile(rig.homes.vfs, rig.own, name, NewMode.of(mode), SMALL_BYTES);
+      rig.homes.vfs.syncAll();
+      for (Query query :
+          List.of(
+              new Query.Lookup(rig.own, List.of(name), 0, true),
+              new Query.GetAttributes(file, true))) {
+        assertThat(Messages.find(metadata.query(query), FileMap.class))
+            .as("%s of mode %o", query, mode)
+            .hasSize(mode == 0100644 ? 1 : 0);
+      }
+    }
   }
 
   @Test

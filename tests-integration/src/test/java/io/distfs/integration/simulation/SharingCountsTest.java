@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.distfs.client.vfs.Vfs;
 import io.distfs.server.assembly.ServerParts;
 import io.distfs.shared.fs.AttributeChange;
+import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
@@ -15,9 +16,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 class SharingCountsTest {
   private static final int TURNS = 50;
   private static final int FILES = 600;
+  private static final String SUBDIRECTORY = "shared";
+  private static final Duration ENTRY_TIMEOUT = Duration.ofMillis(500);
 
   @TempDir private Path directory;
 
@@ -93,6 +99,20 @@ class SharingCountsTest {
       return Collections.frequency(requests, MessageKind.RECALLED);
     }
 
+    InodeId subdirectory() {
+      Attributes made =
+          first.call(
+              vfs ->
+                  vfs.makeNode(
+                      InodeId.ROOT,
+                      FileName.of(SUBDIRECTORY),
+                      SimulatedKernel.DIRECTORY,
+                      0,
+                      Credentials.ROOT));
+      settle();
+      return made.inode();
+    }
+
     /** Files of the first mount, whose attributes both have cached. */
     List<InodeId> sharedTree() {
       List<InodeId> files =
@@ -107,11 +127,16 @@ class SharingCountsTest {
   }
 
   private static InodeId create(CrowdMember mount, String name, int value, int writes) {
+    return create(mount, InodeId.ROOT, name, value, writes);
+  }
+
+  private static InodeId create(
+      CrowdMember mount, InodeId parent, String name, int value, int writes) {
     return mount.call(
         vfs -> {
           Vfs.OpenFile file =
               vfs.create(
-                  InodeId.ROOT,
+                  parent,
                   FileName.of(name),
                   SimulatedKernel.FILE,
                   SimulatedKernel.READ_WRITE,
@@ -146,6 +171,19 @@ class SharingCountsTest {
     assertThat(content).containsExactly((byte) value);
   }
 
+  /** Resolves a path through the subdirectory as Linux does, with a check of its permissions. */
+  private static @Nullable InodeId walk(CrowdMember mount, String name) {
+    return mount
+        .call(
+            vfs -> {
+              SimulatedKernel kernel = new SimulatedKernel(vfs, ENTRY_TIMEOUT);
+              InodeId shared = kernel.requireEntry(InodeId.ROOT, SUBDIRECTORY);
+              Attributes _ = kernel.stat(shared);
+              return Optional.ofNullable(kernel.lookUp(shared, name));
+            })
+        .orElse(null);
+  }
+
   private static void chmod(CrowdMember mount, List<InodeId> files) {
     mount.run(
         vfs -> {
@@ -168,6 +206,86 @@ class SharingCountsTest {
 
     assertThat(pair.recallRounds()).as("the reader needs its lease for pages").isEqualTo(TURNS);
     assertThat(pair.commits()).isEqualTo(TURNS);
+    assertThat(pair.queries()).isEqualTo(TURNS);
+  }
+
+  @Test
+  void anOverwriteCostsOneQueryAlsoBehindACachedDentry(SimulatedNetwork network) {
+    Pair pair = new Pair(network);
+    InodeId file = create(pair.first, "file", 0, 1);
+
+    pair.repeat(
+        n -> {
+          overwrite(pair.first, file, n, 1);
+          pair.second.run(
+              vfs -> {
+                SimulatedKernel kernel = new SimulatedKernel(vfs, Duration.ZERO);
+                assertThat(kernel.stat(file).size()).isOne();
+                assertThat(kernel.content(file)).containsExactly((byte) n);
+              });
+        });
+
+    assertThat(pair.queries()).isEqualTo(TURNS);
+  }
+
+  @Test
+  void aPolledNewFileCostsFourQueries(SimulatedNetwork network) {
+    Pair pair = new Pair(network);
+    InodeId shared = pair.subdirectory();
+
+    pair.repeat(
+        n -> {
+          assertThat(walk(pair.second, "f" + n)).isNull();
+          InodeId file = create(pair.first, shared, "f" + n, n, 1);
+          assertThat(walk(pair.second, "f" + n)).isEqualTo(file);
+          byte[] content =
+              pair.second.call(vfs -> new SimulatedKernel(vfs, Duration.ZERO).content(file));
+          assertThat(content).containsExactly((byte) n);
+        });
+
+    assertThat(pair.queries()).isLessThanOrEqualTo(4 * TURNS);
+  }
+
+  @Test
+  void aCreateInTurnCostsThreeQueries(SimulatedNetwork network) {
+    Pair pair = new Pair(network);
+    InodeId shared = pair.subdirectory();
+
+    pair.repeat(
+        n -> {
+          CrowdMember mount = n % 2 == 0 ? pair.first : pair.second;
+          assertThat(walk(mount, "f" + n)).isNull();
+          Attributes _ = mount.call(vfs -> vfs.getAttributes(shared)); // for the right to write
+          InodeId _ = create(mount, shared, "f" + n, n, 1);
+        });
+
+    assertThat(pair.queries()).isLessThanOrEqualTo(3 * TURNS);
+  }
+
+  @Test
+  void anUnleasedDirectoryIsNotFoundAfterItsRename(SimulatedNetwork network) {
+    Pair pair = new Pair(network);
+    InodeId shared = pair.subdirectory();
+    pair.repeat(
+        n -> {
+          InodeId file = create(pair.first, shared, "f" + n, n, 1);
+          assertThat(walk(pair.second, "f" + n)).isEqualTo(file);
+        });
+    Function<Duration, Boolean> isFound =
+        age ->
+            pair.second.call(
+                vfs ->
+                    vfs.unleasedDirectory(InodeId.ROOT, FileName.of(SUBDIRECTORY), age.toNanos())
+                        != null);
+    assertThat(isFound.apply(ENTRY_TIMEOUT)).isTrue();
+    assertThat(isFound.apply(Duration.ZERO)).isFalse();
+
+    pair.first.run(
+        vfs ->
+            new SimulatedKernel(vfs, Duration.ZERO)
+                .rename(InodeId.ROOT, SUBDIRECTORY, InodeId.ROOT, "moved"));
+
+    assertThat(isFound.apply(ENTRY_TIMEOUT)).isFalse();
   }
 
   @Test
@@ -197,7 +315,7 @@ class SharingCountsTest {
 
     assertThat(pair.recallRounds()).isZero();
     assertThat(pair.commits()).isEqualTo(2 * TURNS);
-    assertThat(pair.queries()).isLessThanOrEqualTo(2 * TURNS);
+    assertThat(pair.queries()).isLessThanOrEqualTo(TURNS);
   }
 
   @Test

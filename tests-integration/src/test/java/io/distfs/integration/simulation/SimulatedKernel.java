@@ -109,6 +109,10 @@ final class SimulatedKernel implements InvalidationListener {
       return cached.inode.inode();
     }
     entries.remove(entry);
+    Attributes unleased = vfs.unleasedDirectory(entry.directory(), entry.name(), cachedNanos);
+    if (unleased != null) {
+      return unleased.inode();
+    }
     Attributes found;
     try {
       found = vfs.lookup(entry.directory(), entry.name());
