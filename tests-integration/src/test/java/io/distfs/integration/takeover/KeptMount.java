@@ -61,6 +61,7 @@ record KeptMount(TestCluster cluster, TestMount mount, Path folder) implements A
         signal_servers() { kill -$1 $server_pids; }
     has_stuck_thread() { grep -qs 'fuse-recall) D' /proc/$(<$D/mount.pid)/task/*/stat; }
         # A read keeps a page locked, which the daemon tries to invalidate when its leases expire.
+        # Some kernels let SIGKILL end that wait. Then $2 restarts the daemon, as a supervisor would.
         kill_stuck_daemon() {
           local pid=$(<$D/mount.pid) reader
           python3 -c 'if 1:
@@ -70,11 +71,14 @@ record KeptMount(TestCluster cluster, TestMount mount, Path folder) implements A
             assert os.pread(file, 5, 9 << 20) == bytes(5)' $1 "$server_pids" &
           reader=$!
           await has_stuck_thread
-          crash
+          kill -KILL $pid
+          await is_replaced_or_gone $pid
+          replaced $pid || ${2-await replaced $pid}
           signal_servers CONT
           wait $reader
           await fails '' has_threads $pid
         }
+        is_replaced_or_gone() { replaced $1 || ! has_threads $1; }
         has_threads() { (($(ls /proc/$1/task | wc -l) > 1)); }
         trap 'signal_servers CONT' EXIT
     """

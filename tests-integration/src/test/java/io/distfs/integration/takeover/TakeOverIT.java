@@ -142,7 +142,7 @@ final class TakeOverIT {
           kill -KILL $daemon
           daemon 7>&-
           head -c 10M /dev/zero | dd of=%s conv=fsync iflag=fullblock bs=1M
-          kill_stuck_daemon $M/paged 7>&-
+          kill_stuck_daemon $M/paged daemon 7>&-
           daemon 7>&-
           echo 3 >&7
           exec 7>&-
