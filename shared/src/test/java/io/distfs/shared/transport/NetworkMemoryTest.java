@@ -36,6 +36,10 @@ import org.junit.jupiter.api.Timeout;
 class NetworkMemoryTest {
   private static final int MIB = 1 << 20;
   private static final int BUDGET_BYTES = 4 * MIB;
+
+  /** Its reserved half has room for one whole response to each paused reader, and one more. */
+  private static final int RESPONSES_BYTES = 16 * MIB;
+
   private static final Duration LONG = Duration.ofSeconds(60);
   private static final NodeKey SERVER = TestKeys.expired();
   private static final NodeKey MOUNT = TestKeys.of("mount");
@@ -44,7 +48,7 @@ class NetworkMemoryTest {
   private static final ByteBuffer DATA = randomData();
 
   private final HostPort address = FreePort.next();
-  private final Budgets budgets = Budgets.of(BUDGET_BYTES);
+  private final Budgets budgets = budgets();
   private final AtomicInteger reads = new AtomicInteger();
   private final List<Socket> paused = new ArrayList<>();
   private final Map<Long, Set<String>> threadsByFlow = new ConcurrentHashMap<>();
@@ -78,6 +82,15 @@ class NetworkMemoryTest {
           POLICY,
           () -> new ClientTls(MOUNT, SERVER.id()::equals),
           new Sizes(12, Sizes.SMALL.memoryBytes()));
+
+  private static Budgets budgets() {
+    Budgets small = Budgets.of(BUDGET_BYTES);
+    return new Budgets(
+        Budgets.of(RESPONSES_BYTES).responses(),
+        small.uploads(),
+        small.forwarded(),
+        small.headers());
+  }
 
   private static ByteBuffer randomData() {
     byte[] bytes = new byte[MIB];
@@ -210,7 +223,7 @@ class NetworkMemoryTest {
     assertThat(call(MessageKind.BLOCK_READ, Flow.NONE, LONG).join()).isTrue();
 
     assertThat(budgets.responses().waitingClaims()).isPositive();
-    assertThat(budgets.responses().usedBytes()).isLessThan(BUDGET_BYTES);
+    assertThat(budgets.responses().usedBytes()).isLessThan(RESPONSES_BYTES);
     assertThat(SocketOptions.usedBytes() - before).isLessThan(BUDGET_BYTES);
   }
 
@@ -238,9 +251,9 @@ class NetworkMemoryTest {
     kinds.forEach(kind -> assertThat(call(kind, Flow.NONE, LONG).join()).isTrue());
     var all =
         budgets.byName().values().stream()
-            .map(budget -> budget.new Claim(new SharedBudget.Account(), BUDGET_BYTES, () -> {}))
+            .map(budget -> budget.new Claim(new SharedBudget.Account(), RESPONSES_BYTES, () -> {}))
             .toList();
-    all.forEach(claim -> claim.fill(BUDGET_BYTES));
+    all.forEach(claim -> claim.fill(RESPONSES_BYTES));
 
     var calls = kinds.stream().map(kind -> call(kind, Flow.NONE, timeout)).toList();
     await()
@@ -311,8 +324,8 @@ class NetworkMemoryTest {
 
   @Test
   void largeQueryResultWithoutMemoryIsComputedAgainInItsTurn() {
-    var all = budgets.responses().new Claim(new SharedBudget.Account(), BUDGET_BYTES, () -> {});
-    all.fill(BUDGET_BYTES);
+    var all = budgets.responses().new Claim(new SharedBudget.Account(), RESPONSES_BYTES, () -> {});
+    all.fill(RESPONSES_BYTES);
     var result = client.question(address, MessageKind.LEASED_QUERY, ByteBuffer.allocate(0), LONG);
     await().atMost(LONG).until(() -> budgets.responses().waitingClaims() == 1);
 
