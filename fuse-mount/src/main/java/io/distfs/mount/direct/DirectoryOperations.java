@@ -68,7 +68,7 @@ final class DirectoryOperations {
     boolean taken = false;
     try {
       vfs.readDirectory(directory, exchange.longAt(READ_OFFSET), page::add, page::addName);
-      taken = exchange.reply(page.used());
+      taken = page.send();
     } finally {
       if (!taken) {
         page.forgetAll();

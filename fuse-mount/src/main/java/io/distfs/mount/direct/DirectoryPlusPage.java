@@ -2,7 +2,9 @@ package io.distfs.mount.direct;
 
 import static io.distfs.mount.direct.KernelStructs.ENTRY_OUT;
 
+import io.distfs.mount.pagecache.EntryResponse;
 import io.distfs.shared.fs.Attributes;
+import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.id.InodeId;
 
@@ -12,8 +14,8 @@ import io.distfs.shared.id.InodeId;
  */
 final class DirectoryPlusPage {
   private final Fields place;
-  private final long parent;
-  private final int thread;
+  private final Exchange exchange;
+  private final EntryResponse response;
   private final long capacity;
   private final Replies replies;
   private final HeldLookups lookups;
@@ -22,16 +24,18 @@ final class DirectoryPlusPage {
 
   DirectoryPlusPage(Exchange exchange, int capacity, Replies replies, HeldLookups lookups) {
     this.place = exchange.body();
-    this.parent = exchange.nodeId();
-    this.thread = exchange.pid();
+    this.exchange = exchange;
+    this.response = new EntryResponse(exchange.pid());
     this.capacity = Math.min(Integer.toUnsignedLong(capacity), place.size());
     this.replies = replies;
     this.lookups = lookups;
   }
 
-  /** Bytes filled so far. */
-  long used() {
-    return used;
+  /** False if the caller is gone. */
+  boolean send() {
+    boolean isTaken = exchange.reply(used);
+    response.sent();
+    return isTaken;
   }
 
   /** Adds an entry; false if it does not fit. */
@@ -41,7 +45,7 @@ final class DirectoryPlusPage {
       return false;
     }
     if (!isDots(name)) {
-      replies.writeListed(place, entry, parent, thread, attributes);
+      replies.writeListed(exchange, entry, FileName.of(name), response, attributes);
       lookups.given();
       given++;
     }

@@ -127,6 +127,7 @@ final class FileOperations {
         new KernelFiles.Create(exchange.node(), name, mode, flags, callers.maker(exchange, mode));
     created(
         exchange,
+        name,
         kernel.create(
             call,
             existing -> refusedCreates.add(exchange, name, existing),
@@ -136,21 +137,26 @@ final class FileOperations {
   /** Opens the file that a dead daemon has created. Another mount may have written to it since. */
   void completeCreate(Exchange exchange, InodeId inode) {
     int flags = exchange.intAt(CREATE_FLAGS) & ~OpenFlags.O_TRUNC;
-    created(exchange, kernel.open(inode, flags, exchange.caller()));
+    created(
+        exchange,
+        exchange.nameAt(CREATE_IN.byteSize()),
+        kernel.open(inode, flags, exchange.caller()));
   }
 
   void createUnnamed(Exchange exchange) {
     int flags = exchange.intAt(CREATE_FLAGS);
     NewMode mode = newMode(exchange);
     created(
-        exchange, vfs.createUnnamed(exchange.node(), mode, flags, callers.maker(exchange, mode)));
+        exchange,
+        null,
+        vfs.createUnnamed(exchange.node(), mode, flags, callers.maker(exchange, mode)));
   }
 
   private static NewMode newMode(Exchange exchange) {
     return new NewMode(exchange.intAt(CREATE_MODE), exchange.intAt(CREATE_UMASK));
   }
 
-  private void created(Exchange exchange, OpenFile file) {
+  private void created(Exchange exchange, @Nullable FileName name, OpenFile file) {
     long handle = files.add(file);
     handOut(
         handle,
@@ -160,7 +166,11 @@ final class FileOperations {
                 file,
                 opened ->
                     replies.created(
-                        exchange, opened.attributes(), handle, record(exchange, handle, opened))));
+                        exchange,
+                        name,
+                        opened.attributes(),
+                        handle,
+                        record(exchange, handle, opened))));
   }
 
   /** What the kernel does not take is released at once. */

@@ -19,6 +19,7 @@ import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.fs.NewMode;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.Footprint.Entry;
 import io.distfs.shared.message.Mutation;
 import java.util.List;
 import java.util.function.Consumer;
@@ -68,7 +69,7 @@ final class NameOperations {
 
   private void make(Exchange exchange, FileName name, NewMode mode, long rdev) {
     Credentials maker = callers.maker(exchange, mode);
-    replies.entry(exchange, vfs.makeNode(exchange.node(), name, mode, rdev, maker));
+    replies.entry(exchange, name, vfs.makeNode(exchange.node(), name, mode, rdev, maker));
   }
 
   /** The name, a NUL, the target. */
@@ -78,6 +79,7 @@ final class NameOperations {
     Credentials maker = callers.maker(exchange, SYMLINK);
     replies.entry(
         exchange,
+        FileName.of(name),
         vfs.makeSymlink(exchange.node(), FileName.of(name), ByteString.wrap(target), maker));
   }
 
@@ -139,8 +141,8 @@ final class NameOperations {
     InodeId from = exchange.node();
     InodeId to = exchange.nodes().inode(newParent);
     Attributes moved = vfs.lastKnown(from, oldName);
-    Attributes exchanged =
-        (flags & Mutation.Rename.EXCHANGE) == 0 ? null : vfs.lastKnown(to, newName);
+    boolean isExchange = (flags & Mutation.Rename.EXCHANGE) != 0;
+    Attributes exchanged = isExchange ? vfs.lastKnown(to, newName) : null;
     removing(
         exchange,
         () ->
@@ -150,12 +152,13 @@ final class NameOperations {
         who -> vfs.rename(from, oldName, to, newName, flags, who));
     directories.renamed(moved, exchange.nodeId(), newParent);
     directories.renamed(exchanged, newParent, exchange.nodeId());
-    boolean _ = exchange.ok();
+    replies.renamed(exchange, new Entry(from, oldName), new Entry(to, newName), isExchange);
   }
 
   void link(Exchange exchange) {
     FileName name = exchange.nameAt(LINK_IN.byteSize());
-    replies.entry(exchange, vfs.link(linked(exchange), exchange.node(), name, exchange.caller()));
+    replies.entry(
+        exchange, name, vfs.link(linked(exchange), exchange.node(), name, exchange.caller()));
   }
 
   static InodeId linked(Exchange exchange) {
@@ -164,6 +167,6 @@ final class NameOperations {
 
   /** Responds with the entry that a dead daemon has made. */
   void complete(Exchange exchange, InodeId inode) {
-    replies.entry(exchange, vfs.getAttributes(inode));
+    replies.doubtful(exchange, vfs.getAttributes(inode));
   }
 }

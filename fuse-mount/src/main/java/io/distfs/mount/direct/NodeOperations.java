@@ -126,7 +126,7 @@ final class NodeOperations {
       replies.doubtful(exchange, last);
       return;
     }
-    replies.entry(exchange, found);
+    replies.entry(exchange, name, found);
   }
 
   /**

@@ -17,15 +17,18 @@ import io.distfs.mount.pagecache.SizeNotification;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.Footprint.Entry;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -122,18 +125,39 @@ final class Notifications implements KernelCache, AutoCloseable {
   @Override
   public void expire(InodeId parent, FileName name) {
     if (expires) {
-      sendAndWait(
-          () -> nodes.of(parent).forEach(node -> sendExpiry(node, name.bytes())),
-          "expiring '" + name + "' in inode " + parent);
+      var _ =
+          Waiting.on(
+              expireSoon(List.of(new Entry(parent, name)), _ -> {}),
+              SENT_MAX,
+              "expiring '" + name + "' in inode " + parent);
     }
   }
 
-  private void sendAndWait(Runnable message, String what) {
+  @Override
+  public boolean canExpire() {
+    return expires;
+  }
+
+  @Override
+  public Set<Entry> expireWithin(List<Entry> entries, Duration limit) {
+    Set<Entry> expired = ConcurrentHashMap.newKeySet();
+    Waiting.upTo(expireSoon(entries, expired::add), limit);
+    return Set.copyOf(expired);
+  }
+
+  private CompletableFuture<Void> expireSoon(List<Entry> entries, Consumer<Entry> onExpired) {
     try {
-      var _ = Waiting.on(CompletableFuture.runAsync(message, threads), SENT_MAX, what);
+      return CompletableFuture.runAsync(
+          () -> entries.stream().filter(this::sendExpiry).forEach(onExpired), threads);
     } catch (RejectedExecutionException e) {
       LOG.debug("the mount is ending", e);
+      return CompletableFuture.completedFuture(null);
     }
+  }
+
+  private boolean sendExpiry(Entry entry) {
+    return nodes.of(entry.directory()).stream()
+        .allMatch(node -> sendExpiry(node, entry.name().bytes()));
   }
 
   @Override
@@ -141,8 +165,8 @@ final class Notifications implements KernelCache, AutoCloseable {
     threads.shutdown();
   }
 
-  /** The name ends with a NUL. */
-  private void sendExpiry(long parent, byte[] name) {
+  /** False if the kernel may still use the dentry. In the message the name ends with a NUL. */
+  private boolean sendExpiry(long parent, byte[] name) {
     long first = OUT_HEADER.byteSize() + NOTIFY_INVAL_ENTRY_OUT.byteSize();
     long bytes = first + name.length + 1;
     try (Arena arena = Arena.ofConfined()) {
@@ -160,6 +184,7 @@ final class Notifications implements KernelCache, AutoCloseable {
             nodes.ids().inode(parent),
             Errno.of(refused).words());
       }
+      return refused == 0 || refused == Errno.ENOENT.number();
     }
   }
 

@@ -10,13 +10,16 @@ import static io.distfs.mount.direct.KernelStructs.at;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.distfs.mount.adapter.DirectoryNodes;
 import io.distfs.mount.pagecache.Beliefs;
+import io.distfs.mount.pagecache.EntryResponse;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.FilesystemStatistics;
 import io.distfs.shared.fs.Timestamp;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.Footprint;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lays out answers that several operations give. Thread-safe.
@@ -100,8 +103,10 @@ final class Replies {
   }
 
   /** Answers with an entry, which the kernel holds from then on. */
-  void entry(Exchange exchange, Attributes attributes) {
-    entry(exchange, attributes, lookedUp(exchange, attributes));
+  void entry(Exchange exchange, FileName name, Attributes attributes) {
+    EntryResponse response = new EntryResponse(exchange.pid());
+    entry(exchange, attributes, lookedUp(exchange, name, response, attributes));
+    response.sent();
   }
 
   /** Responds to a lookup of "." or "..", with which the kernel resolves a file handle. */
@@ -117,10 +122,25 @@ final class Replies {
   }
 
   /** Another mount may have renamed what a dead daemon made for a resent request. */
-  private Beliefs.Entry lookedUp(Exchange exchange, Attributes attributes) {
-    return ResentRequests.isResent(exchange.unique())
-        ? beliefs.uncached(exchange.nodeId(), exchange.pid(), attributes)
-        : beliefs.lookedUp(exchange.nodeId(), exchange.pid(), attributes);
+  private Beliefs.Entry lookedUp(
+      Exchange exchange, @Nullable FileName name, EntryResponse response, Attributes attributes) {
+    if (ResentRequests.isResent(exchange.unique())) {
+      return beliefs.uncached(exchange.nodeId(), exchange.pid(), attributes);
+    }
+    return name == null
+        ? beliefs.byHandle(nodes.ids().node(attributes.inode()), exchange.pid(), attributes)
+        : beliefs.lookedUp(exchange.nodeId(), name, response, attributes);
+  }
+
+  /** Responds to a rename, after which the kernel moves one dentry or exchanges two. */
+  void renamed(Exchange exchange, Footprint.Entry from, Footprint.Entry to, boolean isExchange) {
+    EntryResponse response = new EntryResponse(exchange.pid());
+    beliefs.renamed(from, to, response);
+    if (isExchange) {
+      beliefs.renamed(to, from, response);
+    }
+    boolean _ = exchange.ok();
+    response.sent();
   }
 
   /** As {@link #entry} with what is known only from before: nothing of it may be believed. */
@@ -150,11 +170,23 @@ final class Replies {
     boolean _ = exchange.reply(ENTRY_OUT.byteSize());
   }
 
-  /** Answers a create; false if the caller is gone, so that nobody will release the handle. */
-  boolean created(Exchange exchange, Attributes attributes, long handle, int openFlags) {
-    writeEntry(exchange.body(), 0, attributes, lookedUp(exchange, attributes));
+  /**
+   * Answers a create; false if the caller is gone, so that nobody will release the handle.
+   *
+   * @param name null for O_TMPFILE
+   */
+  boolean created(
+      Exchange exchange,
+      @Nullable FileName name,
+      Attributes attributes,
+      long handle,
+      int openFlags) {
+    EntryResponse response = new EntryResponse(exchange.pid());
+    writeEntry(exchange.body(), 0, attributes, lookedUp(exchange, name, response, attributes));
     writeOpen(exchange.body(), ENTRY_OUT.byteSize(), handle, openFlags);
-    return send(exchange, ENTRY_OUT.byteSize() + OPEN_OUT.byteSize());
+    boolean isTaken = send(exchange, ENTRY_OUT.byteSize() + OPEN_OUT.byteSize());
+    response.sent();
+    return isTaken;
   }
 
   /** Answers an open; false as for {@link #created}. */
@@ -189,8 +221,13 @@ final class Replies {
   }
 
   /** Lays out an entry of a listing. */
-  void writeListed(Fields place, long base, long parent, int thread, Attributes attributes) {
-    writeEntry(place, base, attributes, beliefs.listed(parent, thread, attributes));
+  void writeListed(
+      Exchange exchange, long base, FileName name, EntryResponse response, Attributes attributes) {
+    writeEntry(
+        exchange.body(),
+        base,
+        attributes,
+        beliefs.listed(exchange.nodeId(), name, response, attributes));
   }
 
   private void writeEntry(Fields place, long base, Attributes attributes, Beliefs.Entry entry) {

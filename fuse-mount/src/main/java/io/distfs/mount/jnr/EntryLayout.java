@@ -1,6 +1,7 @@
 package io.distfs.mount.jnr;
 
 import io.distfs.mount.pagecache.Beliefs;
+import io.distfs.mount.pagecache.EntryResponse;
 import io.distfs.shared.fs.Attributes;
 
 /**
@@ -32,7 +33,8 @@ final class EntryLayout {
 
   void write(long address, Attributes attributes) {
     Beliefs.Entry entry =
-        beliefs.lookedUp(CurrentRequest.node(), CurrentRequest.thread(), attributes);
+        beliefs.lookedUp(
+            CurrentRequest.node(), null, new EntryResponse(CurrentRequest.thread()), attributes);
     Memory.putLong(address, entry.node());
     Memory.putLong(address + GENERATION, 0);
     stat.write(address + STAT, attributes);

@@ -8,6 +8,7 @@ import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.Footprint;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -54,9 +55,14 @@ public final class Beliefs {
         : 0;
   }
 
-  /** What a thread has looked up or created in the parent node. May wait for a second. */
-  public Entry lookedUp(long parent, int thread, Attributes attributes) {
-    return entry(parent, thread, node(parent, thread, attributes), attributes);
+  /**
+   * What a thread has looked up or created in the parent node. May wait for a second.
+   *
+   * @param name null if the adapter cannot expire dentries
+   */
+  public Entry lookedUp(
+      long parent, @Nullable FileName name, EntryResponse response, Attributes attributes) {
+    return entry(parent, name, response, node(parent, response.thread, attributes), attributes);
   }
 
   /** As {@link #lookedUp}, for what the kernel must not cache. */
@@ -86,15 +92,22 @@ public final class Beliefs {
   }
 
   /** An entry of a listing. */
-  public Entry listed(long parent, int thread, Attributes attributes) {
+  public Entry listed(long parent, FileName name, EntryResponse response, Attributes attributes) {
     long node =
         isDirectory(attributes)
             ? directories.listed(parent, attributes.inode())
             : directories.ids().node(attributes.inode());
-    return entry(parent, thread, node, attributes);
+    return entry(parent, name, response, node, attributes);
   }
 
-  /** The node that a file handle names, or its parent. */
+  /** A response is about to confirm a rename. */
+  public void renamed(Footprint.Entry from, Footprint.Entry to, EntryResponse response) {
+    if (!unshared) {
+      told.renamed(from, told.dentry(to.directory(), to.name(), response));
+    }
+  }
+
+  /** A node without a name: an O_TMPFILE, what a file handle names, or its parent. */
   public Entry byHandle(long node, int thread, Attributes attributes) {
     if (isDirectory(attributes)) {
       directories.referenced(node);
@@ -103,12 +116,18 @@ public final class Beliefs {
     return new Entry(node, 0, attributeNanos(attributes, nanosWithName(attributes, null)));
   }
 
-  private Entry entry(long parent, int thread, long node, Attributes attributes) {
+  private Entry entry(
+      long parent,
+      @Nullable FileName name,
+      EntryResponse response,
+      long node,
+      Attributes attributes) {
     InodeId directory = directories.ids().inode(parent);
     boolean isNamed =
         told.admitsCaching(directory, attributes.type()) && directories.admitsCaching(directory);
-    noteSize(thread, attributes);
-    long believed = nanosWithName(attributes, isNamed ? directory : null);
+    noteSize(response.thread, attributes);
+    long believed =
+        nanosWithName(attributes, isNamed ? told.dentry(directory, name, response) : null);
     return new Entry(
         node, isNamed ? Math.min(entryNanos, believed) : 0, attributeNanos(attributes, believed));
   }
@@ -128,12 +147,12 @@ public final class Beliefs {
    * For how long attributes that come with a name may be believed, and the name if it may. Whoever
    * gives the lease back meanwhile finds this among what was told, or is noticed here.
    */
-  private long nanosWithName(Attributes attributes, @Nullable InodeId parent) {
+  private long nanosWithName(Attributes attributes, ToldNames.@Nullable Dentry dentry) {
     long believed = believedNanos(attributes);
     if (believed == 0 || believed == Long.MAX_VALUE) {
       return believed;
     }
-    told.add(attributes.inode(), parent);
+    told.add(attributes.inode(), attributes.type(), dentry);
     return believedNanos(attributes);
   }
 

@@ -27,6 +27,8 @@ public final class BlockedCaller implements PageCallers {
   /** The kernel's word for a value that it does not show. */
   private static final String HIDDEN = "0";
 
+  private static final int INIT = 1;
+
   private final KilledCallers killed;
   private final IntFunction<ProcessFiles> threads;
 
@@ -97,6 +99,22 @@ public final class BlockedCaller implements PageCallers {
     } catch (IOException e) {
       LOG.debug("thread {} cannot be inspected: {}", thread, e.toString());
       return Progress.UNKNOWN;
+    }
+  }
+
+  @Override
+  public boolean isAtRest(int thread) {
+    if (thread == 0) {
+      return false;
+    }
+    ProcessFiles task = threads.apply(thread);
+    try {
+      char state = task.status().state();
+      return state != 'R' && state != 'D';
+    } catch (IOException e) {
+      LOG.debug("thread {} cannot be inspected: {}", thread, e.toString());
+      // With hidepid, other users' threads are missing too, and init is one of them.
+      return !task.exists() && threads.apply(INIT).exists();
     }
   }
 

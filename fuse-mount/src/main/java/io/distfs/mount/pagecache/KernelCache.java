@@ -2,6 +2,10 @@ package io.distfs.mount.pagecache;
 
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.message.Footprint.Entry;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
 
 /**
  * The notifications that an adapter can send to its kernel. Thread-safe. One that concerns pages
@@ -32,4 +36,14 @@ public interface KernelCache {
 
   /** Has the kernel look a name up before it uses it again, if it can be told so. */
   default void expire(InodeId parent, FileName name) {}
+
+  /** Whether {@link #expire} has an effect (FUSE_HAS_EXPIRE_ONLY). */
+  default boolean canExpire() {
+    return false;
+  }
+
+  /** As {@link #expire}, which waits for each parent's lock. Returns those expired in time. */
+  default Set<Entry> expireWithin(List<Entry> entries, Duration limit) {
+    return Set.of();
+  }
 }

@@ -35,7 +35,7 @@ import java.util.function.Supplier;
  */
 public final class KernelFiles implements AutoCloseable {
   /** The kernel counts in ticks, from when it has the response; callers may run late. */
-  private static final Duration TICK = Duration.ofMillis(100);
+  static final Duration TICK = Duration.ofMillis(100);
 
   private final Vfs vfs;
   private final FuseSettings settings;
@@ -95,7 +95,9 @@ public final class KernelFiles implements AutoCloseable {
     this.files = new CachedFiles(kernel.callers);
     this.policy = new PageCachePolicy(settings.directIo(), vfs::isOwnContent);
     this.notifier = new KernelNotifier(kernel.cache, names, files, kernel.threads);
-    this.leased = new LeasedKernel(vfs, notifier, names, files);
+    this.leased =
+        new LeasedKernel(
+            vfs, notifier, names, files, new DentryExpiry(kernel.cache, kernel.callers, names));
     WritesUnderWay underWay = new WritesUnderWay();
     this.reads = new PageReads(vfs, notifier, files, underWay, kernel.callers);
     this.writes = new FileWrites(vfs, notifier, files, policy, underWay);

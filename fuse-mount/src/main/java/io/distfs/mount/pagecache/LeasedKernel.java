@@ -30,16 +30,19 @@ final class LeasedKernel {
   private final KernelNotifier kernel;
   private final ToldNames told;
   private final CachedFiles files;
+  private final DentryExpiry dentries;
   private final ConcurrentMap<InodeId, Recalls> recalls = new ConcurrentHashMap<>();
 
   /** The recalls in progress for one file, and whether they made the kernel write pages back. */
   private record Recalls(int count, boolean wroteBack) {}
 
-  LeasedKernel(Vfs vfs, KernelNotifier kernel, ToldNames told, CachedFiles files) {
+  LeasedKernel(
+      Vfs vfs, KernelNotifier kernel, ToldNames told, CachedFiles files, DentryExpiry dentries) {
     this.vfs = vfs;
     this.kernel = kernel;
     this.told = told;
     this.files = files;
+    this.dentries = dentries;
   }
 
   /**
@@ -105,8 +108,7 @@ final class LeasedKernel {
 
   /** As {@link io.distfs.client.vfs.InvalidationListener#entriesRecalled}. */
   Set<InodeId> entriesRecalled(List<InodeId> inodes) {
-    inodes.forEach(told::suspendParent);
-    return Set.of();
+    return dentries.expire(inodes);
   }
 
   /** Returns whether pages were written back meanwhile. */

@@ -22,6 +22,12 @@ public interface PageCallers {
   /** Evidence of whether a thread has processed its last response, which FUSE does not tell. */
   Progress progressOf(int thread);
 
+  /**
+   * True only if the thread has ended, is stopped or sleeps interruptibly. It does none of these
+   * while it processes a response.
+   */
+  boolean isAtRest(int thread);
+
   /** What a thread is doing, and the processor time that it has used. */
   record Progress(State state, long cpuNanos) {
     public static final Progress UNKNOWN = new Progress(State.UNKNOWN, 0);

@@ -18,6 +18,7 @@ public final class MemoryFaults {
   private final AtomicInteger stalledWrites = new AtomicInteger();
   private volatile CountDownLatch lockStall = new CountDownLatch(0);
   private final AtomicInteger lockRequests = new AtomicInteger();
+  private final AtomicInteger lookups = new AtomicInteger();
   private final AtomicBoolean noSpace = new AtomicBoolean();
   private volatile boolean silent;
   private volatile boolean disconnected;
@@ -105,7 +106,13 @@ public final class MemoryFaults {
     error.set(newError);
   }
 
+  /** How many lookups have arrived. */
+  public int lookups() {
+    return lookups.get();
+  }
+
   void beforeLookup() {
+    lookups.incrementAndGet();
     if (silent) {
       throw new FsException(Errno.ETIMEDOUT, "no server answers");
     }

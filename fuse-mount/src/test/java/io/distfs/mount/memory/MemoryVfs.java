@@ -37,6 +37,7 @@ public final class MemoryVfs implements Vfs {
   private int writeCount;
   private final AtomicInteger commits = new AtomicInteger();
   private volatile InvalidationListener invalidations = (_, _) -> {};
+  private volatile @Nullable Runnable leaseCheck;
   private int copyCount;
 
   /** What goes wrong here when a test wants it to. */
@@ -252,6 +253,26 @@ public final class MemoryVfs implements Vfs {
   @Override
   public void flushWriteBack(InodeId inode, Duration limit) {
     commits.incrementAndGet();
+  }
+
+  /** From now on the kernel caches under leases. The task runs whenever the mount checks one. */
+  public void lease(Runnable onCheck) {
+    leaseCheck = onCheck;
+  }
+
+  @Override
+  public long believedNanos(Attributes told) {
+    Runnable onCheck = leaseCheck;
+    if (onCheck == null) {
+      return Long.MAX_VALUE;
+    }
+    onCheck.run();
+    return Duration.ofHours(1).toNanos();
+  }
+
+  /** Recalls an inode for a removal; returns whether its dentries have expired. */
+  public boolean recallEntries(InodeId inode) {
+    return invalidations.entriesRecalled(List.of(inode)).contains(inode);
   }
 
   /** Recalls a file's lease; returns how many commits a real client would have waited for. */

@@ -16,15 +16,19 @@ class ToldNamesTest {
   private final AtomicLong clock = new AtomicLong(-50);
   private final ToldNames names = new ToldNames(100, clock::get);
 
+  private void lookUp(InodeId inode) {
+    names.add(inode, FileType.REGULAR, names.dentry(PARENT, null, new EntryResponse(7)));
+  }
+
   @Test
   void aNameIsBelievedFromWhenItWasToldLast() {
     assertThat(names.waitNanos(ONE)).isZero();
-    names.add(ONE, PARENT);
+    lookUp(ONE);
     clock.addAndGet(70);
     assertThat(names.waitNanos(ONE)).isEqualTo(30);
-    names.add(ONE, PARENT);
+    lookUp(ONE);
     clock.addAndGet(70);
-    names.add(OTHER, PARENT);
+    lookUp(OTHER);
     assertThat(names.waitNanos(ONE)).isEqualTo(30);
     clock.addAndGet(31);
     assertThat(names.waitNanos(ONE)).isZero();
@@ -33,9 +37,9 @@ class ToldNamesTest {
 
   @Test
   void whatIsToldWithoutANameMayBeOnItsWayAllTheSame() {
-    names.add(ONE, PARENT);
+    lookUp(ONE);
     clock.addAndGet(70);
-    names.add(ONE, null);
+    names.add(ONE, FileType.REGULAR, null);
     assertThat(names.waitNanos(ONE)).isEqualTo(30);
     clock.addAndGet(70);
     assertThat(names.waitNanos(ONE)).isZero();
@@ -46,11 +50,11 @@ class ToldNamesTest {
 
   @Test
   void onlyARemovalSuspendsCachingAndOnlyForFilesOfItsDirectory() {
-    names.add(ONE, PARENT);
+    lookUp(ONE);
     assertThat(names.waitNanos(ONE)).isPositive();
     assertThat(names.admitsCaching(PARENT, FileType.REGULAR)).isTrue();
 
-    names.suspendParent(ONE);
+    names.suspendParents(ONE);
 
     assertThat(names.admitsCaching(PARENT, FileType.REGULAR)).isFalse();
     assertThat(names.admitsCaching(PARENT, FileType.DIRECTORY)).isTrue();

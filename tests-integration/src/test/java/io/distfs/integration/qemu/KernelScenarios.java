@@ -97,6 +97,11 @@ abstract class KernelScenarios {
   }
 
   @Test
+  void dentriesStayCachedButNeverOutlastTheirRemoval() throws IOException {
+    python("cached_dentries.py");
+  }
+
+  @Test
   void sqliteInWalModeIsUsedByOneMountAtATime() throws IOException {
     python("wal_turns.py");
   }

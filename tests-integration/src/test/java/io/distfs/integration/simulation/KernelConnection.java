@@ -177,6 +177,11 @@ final class KernelConnection implements KernelCache, PageCallers {
   }
 
   @Override
+  public boolean isAtRest(int thread) {
+    return progressOf(thread).state() == State.IDLE;
+  }
+
+  @Override
   public boolean invalidate(InodeId id, long offset, long length) {
     KernelInode inode = inode(id);
     RunLog.note(() -> "the kernel invalidates " + length + " bytes at " + offset + " of " + id);
