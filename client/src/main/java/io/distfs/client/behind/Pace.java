@@ -42,21 +42,13 @@ public final class Pace {
    */
   private static final long HURRIED_FILE_BYTES_MAX = 3L * Extent.BLOCK_BYTES_MAX;
 
-  /** One block in flight, and the next one almost filled. */
-  private static final long SYNCING_BYTES_MAX = 7L * Extent.BLOCK_BYTES_MAX / 4;
-
-  /** Short, because a stream with one block in flight leaves the servers idle in between. */
-  private static final long SYNCING_NANOS = 1_000_000_000L;
-
   private final ClientClock clock;
-  private volatile long syncingUntilNanos;
   private volatile long hurriedUntilNanos;
   private volatile long changedNanos;
 
   Pace(ClientClock clock) {
     this.clock = clock;
     this.changedNanos = clock.nanos();
-    this.syncingUntilNanos = clock.nanos();
     this.hurriedUntilNanos = clock.nanos();
   }
 
@@ -113,16 +105,6 @@ public final class Pace {
   /** While so much of a file is on its way, who writes more of it waits. */
   public long fileBytesMax() {
     return isHurried() ? HURRIED_FILE_BYTES_MAX : Long.MAX_VALUE;
-  }
-
-  /** A small fsync has waited for the data of other files, and more are likely to follow. */
-  public void smallSyncWaited() {
-    syncingUntilNanos = clock.nanos() + SYNCING_NANOS;
-  }
-
-  /** Writers wait while more than this is dirty in all files together. */
-  public long mountBytesMax() {
-    return clock.nanos() - syncingUntilNanos < 0 ? SYNCING_BYTES_MAX : Long.MAX_VALUE;
   }
 
   private long now(long usualNanos) {

@@ -150,12 +150,16 @@ public final class WriteBehind {
 
   /** Returns when something more may be acknowledged. ETIMEDOUT. */
   public void awaitRoom() {
-    DirtyQueue queue = isUsed() ? queue() : null;
-    if (queue == null) {
-      return;
+    if (isUsed() && queue() != null) {
+      owner.awaitBuffers();
+      awaitRoomInQueue();
     }
-    owner.awaitBuffers();
-    if (!queue.hasRoom(pace.ageNanosMax())) {
+  }
+
+  /** As {@link #awaitRoom}, regardless of overdue write buffers. */
+  public void awaitRoomInQueue() {
+    DirtyQueue queue = isUsed() ? queue() : null;
+    if (queue != null && !queue.hasRoom(pace.ageNanosMax())) {
       boolean _ =
           metadata
               .uplink()

@@ -12,6 +12,7 @@ import io.distfs.shared.compress.FrameRange;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.BlockInfo;
+import io.distfs.shared.fs.InlineSegment;
 import io.distfs.shared.fs.Stripe;
 import io.distfs.shared.id.ServerId;
 import io.distfs.shared.message.BlockPiece;
@@ -62,6 +63,10 @@ public final class BlockClient implements AutoCloseable {
   private final BlockReader reader;
   private final VectorReader vectors;
   private final Semaphore writes = new Semaphore(WRITES_MAX * CHUNKS_PER_BLOCK, true);
+
+  /** Extra turns for tiny blocks, such as a log's inline data, which a stream cannot take. */
+  private final Semaphore tinyWrites = new Semaphore(CHUNKS_PER_BLOCK);
+
   private final Uplink uplink;
   private final AtomicLong writesEnded = new AtomicLong();
 
@@ -105,7 +110,10 @@ public final class BlockClient implements AutoCloseable {
   public BlockInfo write(
       MetaSession session, Payload data, BlockPiece.Hint hint, BlockFormat format) {
     int permits = format.dedup() || data.bytes() <= BlockPiece.BYTES_MAX ? 1 : CHUNKS_PER_BLOCK;
-    Semaphore turn = uplink.awaitWhileMoving(deadline, limit -> awaitTurn(permits, limit));
+    Semaphore turn =
+        data.bytes() <= InlineSegment.BYTES_MAX && tinyWrites.tryAcquire(permits)
+            ? tinyWrites
+            : uplink.awaitWhileMoving(deadline, limit -> awaitTurn(permits, limit));
     try {
       // Within the turn, which thereby bounds the heap that frames take.
       BlockCompressor.Encoded encoded = BlockCompressor.encode(format.codec(), data.views());

@@ -130,33 +130,34 @@ public final class ChunkPool {
    * So many chunks at once, so that two writers never wait for each other with half of what they
    * need.
    *
+   * @param reserved how many more must be free, and stay so
    * @param onPressure called, without any lock, each time there are not enough
    * @throws FsException ETIMEDOUT if nothing came free in time
    */
-  public List<ByteBuffer> acquire(int count, Deadline deadline, Runnable onPressure) {
-    List<ByteBuffer> chunks = tryTake(count);
+  public List<ByteBuffer> acquire(int count, int reserved, Deadline deadline, Runnable onPressure) {
+    List<ByteBuffer> chunks = tryTake(count, reserved);
     if (chunks != null) {
       return chunks;
     }
     CallTrace.expect(WaitReason.BUFFER);
     try (var _ = polling.acquire(1)) {
-      for (chunks = tryTake(count); chunks == null; chunks = tryTake(count)) {
+      for (chunks = tryTake(count, reserved); chunks == null; chunks = tryTake(count, reserved)) {
         if (deadline.passed()) {
           throw new FsException(
               Errno.ETIMEDOUT,
               "write buffer of " + chunksMax + " chunks stays full: data not saved");
         }
         onPressure.run();
-        awaitFreed(count);
+        awaitFreed(count + reserved);
       }
       return chunks;
     }
   }
 
-  private @Nullable List<ByteBuffer> tryTake(int count) {
+  private @Nullable List<ByteBuffer> tryTake(int count, int reserved) {
     lock.lock();
     try {
-      return free.size() + chunksMax - slots.size() >= count ? take(count) : null;
+      return free.size() + chunksMax - slots.size() >= count + reserved ? take(count) : null;
     } finally {
       lock.unlock();
     }

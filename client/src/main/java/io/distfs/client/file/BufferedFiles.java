@@ -93,9 +93,14 @@ final class BufferedFiles {
     overdue.forEach(batch -> parts.metadata().awaitDirty(batch.over(), "earlier writes"));
   }
 
-  /** Bytes that are written and not queued for commit yet. */
-  long bytes() {
-    return files.stream().mapToLong(file -> file.content().dirtyBytes()).sum();
+  /** Whether the last tick has found any batch overdue. */
+  boolean hasOverdue() {
+    return !overdue.isEmpty();
+  }
+
+  boolean isOverdue(OpenInode file) {
+    FlushBatch first = file.content().firstBatch();
+    return first != null && overdue.contains(first);
   }
 
   /** The oldest batch in flight that holds bytes from before that time, or null. */
@@ -108,8 +113,17 @@ final class BufferedFiles {
         .orElse(null);
   }
 
+  /** Bytes that are written and not queued for commit yet. */
   long dirtyBytes() {
-    return files.stream().mapToLong(file -> file.content().dirtyBytes()).sum();
+    return dirtyBytesUpTo(Long.MAX_VALUE);
+  }
+
+  /** As {@link #dirtyBytes}, of the files that have at most so many. */
+  long dirtyBytesUpTo(long fileBytesMax) {
+    return files.stream()
+        .mapToLong(file -> file.content().dirtyBytes())
+        .filter(bytes -> bytes <= fileBytesMax)
+        .sum();
   }
 
   /** See {@link FileContent#sessionLost}. */
@@ -132,19 +146,12 @@ final class BufferedFiles {
     Map<OpenInode, Long> errorsBefore = new HashMap<>();
     files.forEach(file -> errorsBefore.put(file, file.errors().now()));
     Set<OpenInode> all = errorsBefore.keySet();
-    boolean besideBulk =
-        all.stream().anyMatch(file -> file != own && file.isBuffered() && !file.isSmall());
-    boolean isSmall =
-        own != null && own.content().dirtyBytes() <= parts.settings().inlineBytesMax();
     all.forEach(OpenInode::flushSoon);
     Runnable wait = () -> all.forEach(OpenInode::awaitBatches);
     if (all.stream().anyMatch(file -> file != own && file.isBuffered())) {
       pace.hurryFor(wait);
     } else {
       wait.run();
-    }
-    if (isSmall && besideBulk) {
-      pace.smallSyncWaited();
     }
     FsException lost = null;
     for (Map.Entry<OpenInode, Long> one : errorsBefore.entrySet()) {

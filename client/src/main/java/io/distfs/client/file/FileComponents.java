@@ -28,7 +28,6 @@ record FileComponents(
     var pool = new ChunkPool(parts.settings().writeBufferBytes(), parts.metadata().changes());
     var space = new SpaceWait(parts.clock());
     var buffered = new BufferedFiles(parts);
-    var throttle = new WriteThrottle(parts, pool, buffered);
     var room = new RoomGate(parts);
     var relocator = new InlineRelocator(parts);
     var shared =
@@ -43,6 +42,7 @@ record FileComponents(
         new OpenInodes((inode, errors) -> new OpenInode(inode, shared, errors), parts.ledger());
     var reader = new FileReader(parts, prefetched);
     var closed = new CloseBarrier(parts, open);
+    var throttle = new WriteThrottle(parts, pool, buffered, closed);
     var changes = new FileChanges(parts, space, room, closed);
     var opens = new OpenFiles(parts, open, changes);
     var copies = new RangeCopy(parts, changes, reader);

@@ -107,8 +107,7 @@ public final class FileIo {
     if (behind.leases().areRequired()) {
       parts.metadata().requireServers();
       closed.admitWrite(file, offset);
-      behind.awaitRoom();
-      file.awaitLessThan(behind.pace().fileBytesMax());
+      throttle.beforeWrite(file, length);
     }
     long errorsBefore = file.errors().now();
     Lock shared = changes.acquire(file.order().readLock());
@@ -126,7 +125,7 @@ public final class FileIo {
       shared.unlock();
       opens.flushForgotten(file);
     }
-    throttle.afterWrite();
+    throttle.afterWrite(file);
     return length;
   }
 

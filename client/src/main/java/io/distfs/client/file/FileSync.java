@@ -63,17 +63,23 @@ public final class FileSync {
   /**
    * fsync(2): returns when all earlier writes are durable, and under leases all other changes of
    * this client. Throws each failure once.
+   *
+   * @param dataOnly fdatasync(2), which leaves out the write buffers of other open files
    */
-  public void sync(OpenDescriptor descriptor) {
-    if (coversAllFiles()) {
-      var _ = buffered.empty(descriptor.file()); // who has another file open hears of its loss
+  public void sync(OpenDescriptor descriptor, boolean dataOnly) {
+    OpenInode file = descriptor.file();
+    if (!coversAllFiles()) {
+      file.flush();
+    } else if (dataOnly) {
+      file.emptyBuffer();
+      closed.await();
       behind.commit();
     } else {
-      descriptor.file().flush();
+      var _ = buffered.empty(file); // who has another file open hears of its loss
+      behind.commit();
     }
     parts.metadata().awaitLossHandled();
     descriptor.errors().reportToFsync();
-    OpenInode file = descriptor.file();
     relocator.afterSync(file.content(), () -> open.find(file.inode()) == file);
   }
 

@@ -25,6 +25,7 @@ import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.runtime.Scheduler;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -44,6 +45,9 @@ import org.jspecify.annotations.Nullable;
  * the end of that order.
  */
 final class OpenInode implements WriteBehind.Gathering {
+  /** Kept for files with little dirty data, which then do not wait for a stream's blocks. */
+  private static final int RESERVED_CHUNKS = 8;
+
   private final FileParts parts;
   private final ChunkPool pool;
   private final BatchCommitter committer;
@@ -234,8 +238,7 @@ final class OpenInode implements WriteBehind.Gathering {
           .behind()
           .runAtomically(() -> rescue.setClosedAhead(rescue.isClosedAhead() && isBuffered()));
     }
-    int chunks = source.remaining() / ChunkPool.CHUNK_BYTES + 2;
-    Deque<ByteBuffer> spare = new ArrayDeque<>(acquire(chunks));
+    Deque<ByteBuffer> spare = acquire(source.remaining());
     try {
       // Not before there is memory: that wait may outlast a session.
       MetaSession session = parts.metadata().session();
@@ -276,13 +279,14 @@ final class OpenInode implements WriteBehind.Gathering {
     return parts.metadata().ownContents().madeAllButPacks(inode(), after, upTo);
   }
 
-  private List<ByteBuffer> acquire(int chunks) {
-    return parts
-        .metadata()
-        .uplink()
-        .awaitWhileMoving(
-            parts.metadata().patience(),
-            limit -> pool.acquire(chunks, Deadline.in(parts.clock(), limit), this::freeMemory));
+  private Deque<ByteBuffer> acquire(int bytes) {
+    int chunks = bytes / ChunkPool.CHUNK_BYTES + 2;
+    int reserved = hasLittleDirty(bytes) ? 0 : RESERVED_CHUNKS;
+    Function<Duration, List<ByteBuffer>> take =
+        limit ->
+            pool.acquire(chunks, reserved, Deadline.in(parts.clock(), limit), this::freeMemory);
+    return new ArrayDeque<>(
+        parts.metadata().uplink().awaitWhileMoving(parts.metadata().patience(), take));
   }
 
   private void freeMemory() {
@@ -309,8 +313,7 @@ final class OpenInode implements WriteBehind.Gathering {
    * the write-behind lock. The caller holds {@link #order} alone.
    */
   boolean writeIf(BooleanSupplier condition, MetaSession session, long offset, ByteBuffer source) {
-    Deque<ByteBuffer> spare =
-        new ArrayDeque<>(acquire(source.remaining() / ChunkPool.CHUNK_BYTES + 2));
+    Deque<ByteBuffer> spare = acquire(source.remaining());
     try {
       return parts
           .behind()
@@ -365,6 +368,11 @@ final class OpenInode implements WriteBehind.Gathering {
   /** Whether all of its content fits into one change. */
   boolean isSmall() {
     return content.size() <= parts.inlineBytesMax();
+  }
+
+  /** Whether its dirty bytes, with so many more, fit into one change. */
+  boolean hasLittleDirty(int moreBytes) {
+    return content.dirtyBytes() + moreBytes <= parts.settings().inlineBytesMax();
   }
 
   /** Whether something was written or reserved that has no place among the changes yet. */

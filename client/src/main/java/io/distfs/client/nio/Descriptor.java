@@ -235,15 +235,15 @@ final class Descriptor {
 
   private void syncIfAsked() {
     if (how.syncs()) {
-      sync();
+      sync(!how.syncsAll());
     }
   }
 
-  void sync() {
+  void sync(boolean dataOnly) {
     if (file == null) {
       vfs.syncDirectory(inode);
     } else {
-      vfs.sync(file, false);
+      vfs.sync(file, dataOnly);
     }
   }
 

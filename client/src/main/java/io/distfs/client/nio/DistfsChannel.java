@@ -241,7 +241,7 @@ final class DistfsChannel extends FileChannel {
     boolean _ =
         run(
             () -> {
-              descriptor.sync();
+              descriptor.sync(!metaData);
               return true;
             });
   }

@@ -37,7 +37,8 @@ final class Options {
       boolean isExclusive,
       boolean followsLinks,
       boolean deletes,
-      boolean syncs) {
+      boolean syncs,
+      boolean syncsAll) {
 
     static Open of(Set<? extends OpenOption> options) {
       requireKnown(
@@ -59,7 +60,8 @@ final class Options {
           isExclusive,
           !isExclusive && !deletes && !options.contains(LinkOption.NOFOLLOW_LINKS),
           deletes,
-          options.contains(StandardOpenOption.SYNC) || options.contains(StandardOpenOption.DSYNC));
+          options.contains(StandardOpenOption.SYNC) || options.contains(StandardOpenOption.DSYNC),
+          options.contains(StandardOpenOption.SYNC));
     }
 
     /** The flags of open(2) for a file that exists. */

@@ -139,7 +139,7 @@ final class FileCalls {
   }
 
   void sync(Vfs.OpenFile file, boolean dataOnly) {
-    files.sync().sync(sound(file).descriptor());
+    files.sync().sync(sound(file).descriptor(), dataOnly);
   }
 
   void release(Vfs.OpenFile file) {

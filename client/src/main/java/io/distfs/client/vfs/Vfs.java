@@ -401,7 +401,10 @@ public interface Vfs extends AutoCloseable {
   /** Flushes and reports earlier write errors; the file stays open. */
   void flush(OpenFile file);
 
-  /** fsync(2), fdatasync(2): returns when everything written before is durable. */
+  /**
+   * fsync(2): returns when everything written before is durable. With {@code dataOnly}, as
+   * fdatasync(2), that excludes the buffered data of other open files.
+   */
   void sync(OpenFile file, boolean dataOnly);
 
   /** The last descriptor is gone. */

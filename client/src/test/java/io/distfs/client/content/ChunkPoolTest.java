@@ -30,6 +30,6 @@ class ChunkPoolTest {
   }
 
   private List<ByteBuffer> acquire(int count) {
-    return pool.acquire(count, Deadline.in(ClientClock.system(), Duration.ZERO), () -> {});
+    return pool.acquire(count, 0, Deadline.in(ClientClock.system(), Duration.ZERO), () -> {});
   }
 }

@@ -197,12 +197,12 @@ class ScarceSpaceTest {
     withoutLeases();
     Vfs.OpenFile full = client.create("full");
     Vfs.OpenFile file = client.create("f");
-    byte[] bytes = TestClient.random(1, 1000);
+    byte[] bytes = TestClient.random(1, 100_000);
     trouble.loseCommands();
     trouble.clock.run(1); // nothing is given up
     client.write(full, 0, TestClient.random(2, 2 << 20));
-    client.write(full, 4 << 20, TestClient.random(3, 30 << 16));
-    client.write(full, 8 << 20, TestClient.random(4, 1)); // one chunk is left, a write takes two
+    client.write(full, 4 << 20, TestClient.random(3, 22 << 16));
+    // Two chunks are left beside those reserved for small writes, and this write takes three.
     CompletableFuture<Void> write = CompletableFuture.runAsync(() -> client.write(file, 0, bytes));
     await().during(Duration.ofMillis(200)).until(() -> !write.isDone());
     client.vfs.release(file); // as the kernel does when it has killed the writer

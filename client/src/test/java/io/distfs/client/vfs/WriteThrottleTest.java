@@ -82,15 +82,4 @@ class WriteThrottleTest {
 
     assertWriterBlocksAfter(1);
   }
-
-  @Test
-  void smallSyncsLeaveAStreamOneBlockInFlight() {
-    Vfs.OpenFile log = client.create("log");
-    client.write(stream, 0, MEBIBYTE);
-    client.write(log, 0, new byte[10]);
-    client.vfs.sync(log, false);
-    drop(BlockPiece.class);
-
-    assertWriterBlocksAfter(7);
-  }
 }

@@ -222,6 +222,7 @@ final class OwnTree {
                         files.computeIfPresent(file, (_, old) -> overwritten(old, offset, data)),
                     (_, _) -> {});
                 syncData(file, open);
+                model.lastIsDurable();
               }
               return true;
             });
@@ -230,7 +231,12 @@ final class OwnTree {
   /** As on Linux, only its own fsync reports that an open file's write has found no space. */
   private void syncData(String file, Vfs.OpenFile open) {
     try {
-      owner.sync(() -> vfs.sync(open, true));
+      if (kernel.hasOpenBeside(open.inode())) {
+        vfs.sync(open, true); // which does not vouch for the writes to those
+        owner.lookForLosses();
+      } else {
+        owner.sync(() -> vfs.sync(open, true));
+      }
     } catch (FsException e) {
       if (e.errno() == Errno.ENOSPC) {
         model.begin(Set.of(file));

@@ -220,6 +220,10 @@ final class SimulatedKernel implements InvalidationListener {
     }
   }
 
+  boolean hasOpenBeside(InodeId file) {
+    return open.stream().anyMatch(other -> !other.equals(file));
+  }
+
   /** A negative offset appends. */
   int write(Vfs.OpenFile file, long offset, byte[] bytes) {
     return change(List.of(file.inode()), () -> vfs.write(file, offset, ByteBuffer.wrap(bytes)));

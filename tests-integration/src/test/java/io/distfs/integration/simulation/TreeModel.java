@@ -66,6 +66,11 @@ final class TreeModel {
         versions.stream().takeWhile(one -> !doubts.covers(one.begunNanos, one.endedNanos)).count();
   }
 
+  /** The call that made the last version is never in doubt. */
+  void lastIsDurable() {
+    doubts.committed(versions.getLast().begunNanos, versions.getLast().endedNanos);
+  }
+
   boolean mayNotExist() {
     return firstInDoubt() == 0;
   }
