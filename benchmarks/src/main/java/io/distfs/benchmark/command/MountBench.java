@@ -1,14 +1,17 @@
 package io.distfs.benchmark.command;
 
 import io.distfs.benchmark.mount.JsonReport;
-import io.distfs.benchmark.mount.ProcessCpu;
+import io.distfs.benchmark.mount.ProviderWorkload;
 import io.distfs.benchmark.mount.Suite;
 import io.distfs.benchmark.mount.Target;
 import io.distfs.shared.ProductVersion;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +29,8 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description =
         "Benchmark the filesystem that holds a directory. Prints one JSON line per"
-            + " figure. Compare only figures that were measured back to back.")
+            + " figure. CPU time is that of all processes in this PID namespace. Compare only figures"
+            + " that were measured back to back.")
 public final class MountBench implements Callable<Integer> {
   private static final int EXIT_INCOMPLETE = 1;
 
@@ -41,7 +45,9 @@ public final class MountBench implements Callable<Integer> {
   @Option(
       names = "--cold",
       paramLabel = "COMMAND",
-      description = "Shell command that restarts and remounts, run before each cold workload.")
+      description =
+          "Shell command that restarts and remounts, run before each cold workload. It must also"
+              + " sync the disks of servers on this machine.")
   private String coldCommand = "";
 
   @Option(names = "--tree", paramLabel = "FILE.tar", description = "Archive for the tree group.")
@@ -50,7 +56,7 @@ public final class MountBench implements Callable<Integer> {
   @Option(
       names = "--second-mount",
       paramLabel = "DIRECTORY",
-      description = "The same directory through another mount, for the shared group.")
+      description = "The same directory through another mount, for the groups shared and ccache.")
   private @Nullable Path secondMount;
 
   @Option(
@@ -64,15 +70,27 @@ public final class MountBench implements Callable<Integer> {
       names = "--only",
       split = ",",
       description =
-          "Groups to run: big, small, list, cached, append, database, tree, shared (default: all"
-              + " that can run), and ramp: the latency of the first 30,000 fsync calls.")
+          "Groups to run: big, small, list, cached, append, database, tree, shared, ccache"
+              + " (default: all that can run), provider, and ramp: the latency of the first 30,000"
+              + " fsync calls.")
   private Set<String> only = new TreeSet<>();
 
   @Option(
-      names = "--cpu-of",
-      paramLabel = "PID",
-      description = "PID of the mount daemon; also report its CPU time per operation.")
-  private @Nullable Long serverPid;
+      names = "--perf",
+      description = "Count the context switches and system calls of cold reads with perf.")
+  private boolean usesPerf;
+
+  @Option(
+      names = "--provider",
+      paramLabel = "URI",
+      description = "DIRECTORY as distfs://HOST:PORT/PATH, for the provider group.")
+  private @Nullable URI provider;
+
+  @Option(
+      names = "--provider-setting",
+      paramLabel = "KEY=VALUE",
+      description = "A setting of the provider, such as key-file.")
+  private Map<String, String> providerSettings = new TreeMap<>();
 
   @Option(names = "--quick", description = "Small sizes, for a quick look.")
   private boolean quick;
@@ -105,22 +123,27 @@ public final class MountBench implements Callable<Integer> {
     Files.createDirectories(work);
     Set<String> groups = only.isEmpty() ? new TreeSet<>(Suite.GROUPS) : only;
     if (only.isEmpty()) {
-      groups.remove("ramp");
+      groups.removeAll(Set.of("ramp", "provider"));
     }
     if (only.isEmpty() && archive == null) {
       groups.remove("tree");
     }
     if (only.isEmpty() && secondMount == null) {
-      groups.remove("shared");
+      groups.removeAll(Set.of("shared", "ccache"));
     }
     Path second = secondMount == null ? null : secondMount.toRealPath().resolve(work.getFileName());
+    ProviderWorkload providerWorkload =
+        provider == null
+            ? null
+            : new ProviderWorkload(
+                URI.create(provider + "/" + work.getFileName()), providerSettings);
     Suite suite =
         new Suite(
             new Target(work, coldCommand, isLongRunning ? second : null),
             quick ? Suite.Sizes.QUICK : Suite.Sizes.FULL,
             warmUpSeconds,
-            new Suite.Given(archive, serverPid == null ? null : new ProcessCpu(serverPid), second),
-            new JsonReport(label, System.out));
+            new Suite.Given(archive, providerWorkload, second),
+            new JsonReport(label, usesPerf ? Suite.COUNTED : Set.of(), System.out));
     return suite.run(groups) ? 0 : EXIT_INCOMPLETE;
   }
 }

@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.SplittableRandom;
-import org.jspecify.annotations.Nullable;
 
 /** What a kernel can answer by itself once it knows the file: each for a fixed time, one thread. */
 final class CachedWorkload {
@@ -19,13 +18,10 @@ final class CachedWorkload {
 
   private final Path file;
   private final long nanosMax;
-  private final @Nullable ProcessCpu server;
 
-  /** CPU is told of that process, if there is one. */
-  CachedWorkload(Path file, long nanosMax, @Nullable ProcessCpu server) {
+  CachedWorkload(Path file, long nanosMax) {
     this.file = file;
     this.nanosMax = nanosMax;
-    this.server = server;
   }
 
   /** What is done over and over. */
@@ -54,8 +50,7 @@ final class CachedWorkload {
   }
 
   private void repeated(String name, Operation operation, Report report) throws IOException {
-    long cpu = server == null ? 0 : server.micros();
-    long begin = System.nanoTime();
+    long begin = report.begin(name);
     long count = 0;
     while (System.nanoTime() - begin < nanosMax) {
       for (int i = 0; i < ROUND; i++) {
@@ -64,9 +59,6 @@ final class CachedWorkload {
       count += ROUND;
     }
     report.rate(name, count, System.nanoTime() - begin, "ops/s");
-    if (server != null) {
-      report.micros(name + "_cpu", (double) (server.micros() - cpu) / count);
-    }
   }
 
   private void stat() throws IOException {

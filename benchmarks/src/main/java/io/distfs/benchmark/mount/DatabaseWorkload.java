@@ -25,7 +25,7 @@ final class DatabaseWorkload {
 
   private void repeat(String name, String statement, Report report)
       throws IOException, InterruptedException {
-    long begin = System.nanoTime();
+    long begin = report.begin(name);
     execute("PRAGMA synchronous=FULL;" + statement.repeat(transactions));
     report.rate(name, transactions, System.nanoTime() - begin, "ops/s");
   }

@@ -24,7 +24,7 @@ final class LongListWorkload {
   }
 
   void list(String name, Report report) throws IOException, InterruptedException {
-    long begin = System.nanoTime();
+    long begin = report.begin(name);
     Process process =
         new ProcessBuilder("ls", "-l", directory.toString())
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)

@@ -8,10 +8,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 
 /** Two mounts create files of 4 KiB in one directory: the cost of moving its lease between them. */
 final class SharedDirectoryWorkload {
   private static final int FILE_BYTES = 4096;
+
+  /** The rate has settled long before a slow filesystem has created all files. */
+  private static final long RUN_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
   private final byte[] content = new byte[FILE_BYTES];
   private final List<Path> mounts;
@@ -44,12 +49,16 @@ final class SharedDirectoryWorkload {
       throw new IOException(
           views.getLast() + " does not exist; --second-mount must show the same directory");
     }
-    long begin = System.nanoTime();
+    LongAdder created = new LongAdder();
+    long begin = report.begin(name);
     Threads.runEach(
         threads,
         thread -> {
-          for (int i = thread; i < files; i += threads) {
+          for (int i = thread;
+              i < files && System.nanoTime() - begin < RUN_NANOS_MAX;
+              i += threads) {
             Files.write(views.get(i % views.size()).resolve("f" + i), content);
+            created.increment();
           }
         });
     for (Path view : views) {
@@ -57,10 +66,6 @@ final class SharedDirectoryWorkload {
         channel.force(true); // what was written behind counts too
       }
     }
-    report.rate(name, files, System.nanoTime() - begin, "files/s");
-    for (int i = 0; i < files; i++) {
-      Files.delete(directory.resolve("f" + i));
-    }
-    Files.delete(directory);
+    report.rate(name, created.sum(), System.nanoTime() - begin, "files/s");
   }
 }

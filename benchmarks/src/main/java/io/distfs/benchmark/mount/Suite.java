@@ -17,7 +17,21 @@ import org.jspecify.annotations.Nullable;
 public final class Suite {
   /** The groups there are. */
   public static final List<String> GROUPS =
-      List.of("ramp", "big", "small", "list", "cached", "append", "database", "tree", "shared");
+      List.of(
+          "ramp",
+          "big",
+          "small",
+          "list",
+          "cached",
+          "append",
+          "database",
+          "tree",
+          "shared",
+          "ccache",
+          "provider");
+
+  /** The workloads whose context switches and system calls are of interest. */
+  public static final Set<String> COUNTED = Set.of("seq_read_cold", "rand_read_4k_16t_direct");
 
   private static final int RANDOM_READ_THREADS = 16;
   private static final int CREATE_THREADS = 8;
@@ -28,7 +42,7 @@ public final class Suite {
   private final Sizes sizes;
   private final WarmUp warmUp;
   private final @Nullable Path archive;
-  private final @Nullable ProcessCpu server;
+  private final @Nullable ProviderWorkload provider;
   private final @Nullable Path secondMount;
   private final JsonReport report;
 
@@ -45,11 +59,11 @@ public final class Suite {
    * What some workloads need.
    *
    * @param archive what the tree workload unpacks; null: it cannot run
-   * @param server the process whose CPU time is told, null for none
+   * @param provider the workload of that group; null if it cannot run
    * @param secondMount the target directory as another mount shows it; null if there is none
    */
   public record Given(
-      @Nullable Path archive, @Nullable ProcessCpu server, @Nullable Path secondMount) {}
+      @Nullable Path archive, @Nullable ProviderWorkload provider, @Nullable Path secondMount) {}
 
   /**
    * A suite on this target; the tree workload needs an archive.
@@ -61,7 +75,7 @@ public final class Suite {
     this.sizes = sizes;
     this.warmUp = new WarmUp(target.directory(), warmUpSeconds);
     this.archive = given.archive();
-    this.server = given.server();
+    this.provider = given.provider();
     this.secondMount = given.secondMount();
     this.report = report;
   }
@@ -102,6 +116,8 @@ public final class Suite {
         case "database" -> database();
         case "tree" -> tree();
         case "shared" -> shared();
+        case "ccache" -> CompilerCacheWorkload.run(target.directory(), secondMount(), report);
+        case "provider" -> provider();
         default -> throw new IllegalArgumentException("no such group: " + group);
       }
       return true;
@@ -193,7 +209,7 @@ public final class Suite {
   private void eachEntry(String name, Path parent, SmallFilesWorkload.FileOperation operation)
       throws IOException {
     int count = sizes.files() / 4;
-    long begin = System.nanoTime();
+    long begin = report.begin(name);
     for (int i = 0; i < count; i++) {
       operation.on(parent.resolve("d" + i));
     }
@@ -210,7 +226,7 @@ public final class Suite {
 
   private void cached() throws IOException {
     Path file = target.directory().resolve("cached");
-    new CachedWorkload(file, TimeUnit.SECONDS.toNanos(sizes.seconds()), server).run(report);
+    new CachedWorkload(file, TimeUnit.SECONDS.toNanos(sizes.seconds())).run(report);
   }
 
   private void append() throws IOException, InterruptedException {
@@ -234,14 +250,25 @@ public final class Suite {
   }
 
   private void shared() throws IOException, InterruptedException {
-    if (secondMount == null) {
-      throw new IOException("no second mount given: --second-mount DIRECTORY");
-    }
     SharedDirectoryWorkload shared =
-        new SharedDirectoryWorkload(target.directory(), secondMount, sizes.files());
+        new SharedDirectoryWorkload(target.directory(), secondMount(), sizes.files());
     warmUp.smallFiles(1);
     shared.alternate("create_4k_2m_alternating", report);
     shared.contend("create_4k_2m_concurrent", report);
-    new VisibilityWorkload(target.directory(), secondMount, sizes.appends() / 2).run(report);
+    new VisibilityWorkload(target.directory(), secondMount(), sizes.appends() / 2).run(report);
+  }
+
+  private Path secondMount() throws IOException {
+    if (secondMount == null) {
+      throw new IOException("no second mount given: --second-mount DIRECTORY");
+    }
+    return secondMount;
+  }
+
+  private void provider() throws IOException, InterruptedException {
+    if (provider == null) {
+      throw new IOException("no cluster given: --provider URI");
+    }
+    provider.run(sizes, report);
   }
 }

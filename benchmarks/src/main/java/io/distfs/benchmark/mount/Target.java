@@ -57,7 +57,9 @@ public record Target(Path directory, String coldCommand, @Nullable Path copier) 
    *     figure must never pass for a cold one
    */
   private void makeCold() throws IOException, InterruptedException {
-    run(List.of("sync"));
+    // Not the global sync, which would wait for every unresponsive mount of the machine.
+    Path written = copier == null ? directory : copier;
+    run(List.of("sync", "--file-system", directory.toString(), written.toString()));
     if (!coldCommand.isEmpty()) {
       run(List.of("bash", "-c", coldCommand));
     }

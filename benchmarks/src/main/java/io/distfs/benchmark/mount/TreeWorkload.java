@@ -73,7 +73,7 @@ final class TreeWorkload {
 
   private static void timed(String name, Report report, String... command)
       throws IOException, InterruptedException {
-    long begin = System.nanoTime();
+    long begin = report.begin(name);
     Target.run(List.of(command));
     report.seconds(name, System.nanoTime() - begin);
   }

@@ -41,7 +41,7 @@ final class VisibilityWorkload {
   void run(Report report) throws IOException {
     median("2m_new_file_visible", this::create, report);
     median("2m_overwrite_visible", n -> pass(writer, reader, "same", n), report);
-    long begin = System.nanoTime();
+    long begin = report.begin("2m_write_in_turn");
     Latencies turns =
         repeat(n -> n % 2 == 0 ? pass(writer, reader, "turn", n) : pass(reader, writer, "turn", n));
     report.rate("2m_write_in_turn", turns.count(), System.nanoTime() - begin, "turns/s");
@@ -57,7 +57,10 @@ final class VisibilityWorkload {
   }
 
   private void median(String name, Change change, Report report) throws IOException {
-    report.figure(name + "_p50", repeat(change).percentile(50) / Report.NANOS_PER_MILLI, "ms");
+    long _ = report.begin(name);
+    Latencies latencies = repeat(change);
+    report.end(name, latencies.count(), "op");
+    report.figure(name + "_p50", latencies.percentile(50) / Report.NANOS_PER_MILLI, "ms");
   }
 
   private Latencies repeat(Change change) throws IOException {

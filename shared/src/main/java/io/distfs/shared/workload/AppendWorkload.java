@@ -24,6 +24,7 @@ public final class AppendWorkload {
 
   public void run(String name, int records, Report report) throws IOException {
     Latencies latencies = new Latencies(records);
+    long _ = report.begin(name);
     append(latencies, new AtomicBoolean());
     report.latencies(name, latencies);
     Files.delete(log);

@@ -32,7 +32,7 @@ public final class RandomWorkload {
 
   /** Reads the file, opened with these flags of open(2). */
   public void read(String name, int flags, Report report) throws IOException, InterruptedException {
-    long begin = System.nanoTime();
+    long begin = report.begin(name);
     try (RawFile input = RawFile.openToRead(file, flags)) {
       long reads = repeat(Long.MAX_VALUE, (_, offset, unit) -> input.readFully(offset, unit));
       report.rate(name, reads, System.nanoTime() - begin, "IOPS");
@@ -41,7 +41,7 @@ public final class RandomWorkload {
 
   /** Overwrites at most the file's size, with fdatasync after every 32 writes and at the end. */
   public void write(String name, Report report) throws IOException, InterruptedException {
-    long begin = System.nanoTime();
+    long begin = report.begin(name);
     try (RawFile output = RawFile.open(file, 0)) {
       long writes =
           repeat(

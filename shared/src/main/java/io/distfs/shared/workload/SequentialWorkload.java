@@ -26,7 +26,7 @@ public final class SequentialWorkload {
 
   public void write(String name, Report report) throws IOException {
     fillRandom();
-    long begin = System.nanoTime();
+    long begin = report.begin(name);
     try (FileChannel channel =
         FileChannel.open(
             file,
@@ -52,7 +52,7 @@ public final class SequentialWorkload {
 
   /** Reads and checks the file, opened with these flags of open(2). */
   public void read(String name, int flags, Report report) throws IOException {
-    long begin = System.nanoTime();
+    long begin = report.begin(name);
     try (RawFile input = RawFile.openToRead(file, flags);
         Arena arena = Arena.ofConfined()) {
       MemorySegment memory = arena.allocate(PIECE_BYTES, RawFile.pageBytes());

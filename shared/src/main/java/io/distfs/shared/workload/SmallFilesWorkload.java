@@ -88,7 +88,7 @@ public final class SmallFilesWorkload {
   /** As {@code ls -lR}: every entry with its attributes. */
   public void list(String name, Report report) throws IOException {
     AtomicLong seen = new AtomicLong();
-    long begin = System.nanoTime();
+    long begin = report.begin(name);
     Files.walkFileTree(
         base,
         new SimpleFileVisitor<>() {
@@ -113,7 +113,7 @@ public final class SmallFilesWorkload {
 
   private void timed(String name, int threads, FileOperation operation, Report report)
       throws IOException, InterruptedException {
-    long begin = System.nanoTime();
+    long begin = report.begin(name);
     Threads.runEach(
         threads,
         thread -> {
