@@ -42,18 +42,9 @@ p_up() {
     fi
   done
   for i in 1 2 3; do start_server $i; done
-  [ -z "${DELAY_MS:-}" ] || start_relay
-}
-start_relay() { # from a network namespace of the mount's own to that of the servers
-  touch "$DIR/mount.ns"
-  unshare --net="$DIR/mount.ns" ip link set lo up
-  nsenter --net="$DIR/mount.ns" "$(dirname "$0")/delay-relay" "$DELAY_MS" /dev/stdin 7401 7402 7403 \
-    < "$NS" > "$DIR/relay.log" 2>&1 || { cat "$DIR/relay.log"; die relay; }
 }
 p_mount() { # MOUNT
-  local program=("$HOME_DISTFS/bin/distfs-mount")
-  [ -z "${DELAY_MS:-}" ] || program=(nsenter --net="$DIR/mount.ns" "${program[@]}" -o local-reads=false)
-  nsx "${program[@]}" "$1" --servers "$SERVERS" -o write-behind=true > "$DIR/mount.log" 2>&1 \
+  nsx "$HOME_DISTFS/bin/distfs-mount" "$1" --servers "$SERVERS" -o write-behind=true > "$DIR/mount.log" 2>&1 \
     || { cat "$DIR/mount.log"; die mount; }
   wait_mnt "$1"
 }

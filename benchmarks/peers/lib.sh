@@ -33,6 +33,7 @@ main() {
     up)
       ns_up
       mkdir "$MOUNT" "$SECOND_MOUNT"
+      touch bench-options # p_up may add options of mount-bench
       p_up
       p_mount "$MOUNT"
       p_mount "$SECOND_MOUNT"

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 final class CompareIT {
   @Test
   void aDeployedClusterFillsTheTablesOfBothMounts() {
-    String compare = "\"$0\" --age 0 distfs local -- --quick --only big,database,shared";
+    String compare = "\"$0\" --runs 1 --age 0 distfs local -- --quick --only big,database,shared";
 
     Shell.Output ended =
         Shell.run(
@@ -31,5 +31,6 @@ final class CompareIT {
                   assertThat(table)
                       .containsPattern("`" + workload + "` \\| \\S+ \\| \\*\\*\\d\\S* \\| \\d"));
     }
+    assertThat(tables.getLast()).containsPattern("`sqlite_insert` \\| CPU us per op \\| \\**[1-9]");
   }
 }
