@@ -2,7 +2,7 @@ package io.distfs.mount.direct;
 
 import static io.distfs.mount.direct.KernelStructs.ENTRY_OUT;
 
-import io.distfs.mount.pagecache.EntryResponse;
+import io.distfs.mount.pagecache.Beliefs.EntryResponse;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.FileType;

@@ -10,7 +10,7 @@ import static io.distfs.mount.direct.KernelStructs.at;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.distfs.mount.adapter.DirectoryNodes;
 import io.distfs.mount.pagecache.Beliefs;
-import io.distfs.mount.pagecache.EntryResponse;
+import io.distfs.mount.pagecache.Beliefs.EntryResponse;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.FileName;

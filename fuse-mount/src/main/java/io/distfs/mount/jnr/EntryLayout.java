@@ -1,7 +1,7 @@
 package io.distfs.mount.jnr;
 
 import io.distfs.mount.pagecache.Beliefs;
-import io.distfs.mount.pagecache.EntryResponse;
+import io.distfs.mount.pagecache.Beliefs.EntryResponse;
 import io.distfs.shared.fs.Attributes;
 
 /**

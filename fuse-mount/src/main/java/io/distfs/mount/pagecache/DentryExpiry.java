@@ -1,6 +1,7 @@
 package io.distfs.mount.pagecache;
 
 import io.distfs.client.call.Waiting;
+import io.distfs.mount.pagecache.Beliefs.EntryResponse;
 import io.distfs.mount.pagecache.PageCallers.Progress;
 import io.distfs.mount.pagecache.ToldNames.Dentry;
 import io.distfs.shared.id.InodeId;

@@ -1,6 +1,7 @@
 package io.distfs.mount.pagecache;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.distfs.mount.pagecache.Beliefs.EntryResponse;
 import io.distfs.shared.cache.LruMap;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.FileType;

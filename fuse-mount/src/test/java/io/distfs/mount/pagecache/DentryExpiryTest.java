@@ -2,6 +2,7 @@ package io.distfs.mount.pagecache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distfs.mount.pagecache.Beliefs.EntryResponse;
 import io.distfs.mount.pagecache.PageCallers.Progress;
 import io.distfs.mount.pagecache.PageCallers.State;
 import io.distfs.shared.fs.FileName;

@@ -2,6 +2,7 @@ package io.distfs.mount.pagecache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distfs.mount.pagecache.Beliefs.EntryResponse;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.id.InodeId;
 import java.util.concurrent.TimeUnit;
