@@ -136,6 +136,16 @@ final class BufferedFiles {
     files.forEach(OpenInode::flushSoon);
   }
 
+  /** Empties the buffers of mapped files, whose pages may arrive after their close. ETIMEDOUT. */
+  void emptyMapped() {
+    files.stream().filter(OpenInode::hasWrittenPages).forEach(OpenInode::emptyBuffer);
+  }
+
+  /** Returns when all earlier reservations of space have their place. ETIMEDOUT. */
+  void awaitReservations() {
+    files.forEach(OpenInode::awaitReservations);
+  }
+
   /**
    * Returns when all that was written before has its place. ETIMEDOUT.
    *

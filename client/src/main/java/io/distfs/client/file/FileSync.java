@@ -73,6 +73,8 @@ public final class FileSync {
     } else if (dataOnly) {
       file.emptyBuffer();
       closed.await();
+      buffered.emptyMapped();
+      buffered.awaitReservations();
       behind.commit();
     } else {
       var _ = buffered.empty(file); // who has another file open hears of its loss

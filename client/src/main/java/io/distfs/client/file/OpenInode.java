@@ -61,6 +61,8 @@ final class OpenInode implements WriteBehind.Gathering {
   /** When what is known of the content was last asked for, or was certain. */
   private volatile long askedNanos;
 
+  private volatile boolean hasWrittenPages;
+
   /** The content that the last map described; null before the first. */
   private volatile Attributes.@Nullable Content mapped;
 
@@ -229,6 +231,9 @@ final class OpenInode implements WriteBehind.Gathering {
    * @param tellLoss as for {@link FileContent#write}
    */
   void write(long offset, ByteBuffer source, boolean arePages, LongConsumer tellLoss) {
+    if (arePages) {
+      hasWrittenPages = true;
+    }
     if (offset < 0) {
       awaitReservations(); // which may move the end
     }
@@ -373,6 +378,11 @@ final class OpenInode implements WriteBehind.Gathering {
   /** Whether its dirty bytes, with so many more, fit into one change. */
   boolean hasLittleDirty(int moreBytes) {
     return content.dirtyBytes() + moreBytes <= parts.settings().inlineBytesMax();
+  }
+
+  /** Whether the kernel has ever written back mapped pages of it. */
+  boolean hasWrittenPages() {
+    return hasWrittenPages;
   }
 
   /** Whether something was written or reserved that has no place among the changes yet. */

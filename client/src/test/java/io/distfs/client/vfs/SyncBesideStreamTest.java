@@ -8,6 +8,7 @@ import io.distfs.client.fake.HurriedClock;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.BlockPiece;
 import io.distfs.shared.message.Command;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -108,6 +109,27 @@ class SyncBesideStreamTest {
     client.write(stream, 0, MEBIBYTE);
 
     assertLogProceeds();
+  }
+
+  @Test
+  void fdatasyncCoversPagesThatAreWrittenBackAfterAClose() {
+    Vfs.OpenFile mapped = client.create("mapped");
+    vfs.closeDescriptor(mapped, 0);
+    vfs.writeBack(mapped, 0, ByteBuffer.wrap(MEBIBYTE));
+
+    vfs.sync(log, true);
+
+    assertThat(cluster.attributes(mapped.inode()).size()).isEqualTo(MEBIBYTE.length);
+  }
+
+  @Test
+  void fdatasyncCoversTheSpaceThatAnotherFileHasReserved() {
+    Vfs.OpenFile reserved = client.create("reserved");
+    vfs.allocate(reserved, 0, 0, MEBIBYTE.length);
+
+    vfs.sync(log, true);
+
+    assertThat(cluster.attributes(reserved.inode()).size()).isEqualTo(MEBIBYTE.length);
   }
 
   @Test
