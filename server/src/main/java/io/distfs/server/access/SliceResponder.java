@@ -42,6 +42,11 @@ record SliceResponder(Responder target, int responseBytes, Transform transform)
   }
 
   @Override
+  public boolean transforms() {
+    return true;
+  }
+
+  @Override
   public boolean reserve(int bytes, Runnable retry) {
     return target.reserve(Math.max(bytes, responseBytes), retry);
   }

@@ -133,7 +133,8 @@ final class ReadBatcher {
     }
     for (List<Integer> indexes : byConnection.values()) {
       Runnable send = () -> indexes.forEach(i -> respond(reads.get(i).call, outcomes.get(i)));
-      if (indexes.size() == 1) {
+      if (indexes.size() == 1
+          || indexes.stream().anyMatch(i -> reads.get(i).call.responder().transforms())) {
         send.run();
       } else {
         reads.get(indexes.getFirst()).call.responder().afterWhile(0, send);

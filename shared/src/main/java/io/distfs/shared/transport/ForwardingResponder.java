@@ -8,6 +8,11 @@ public interface ForwardingResponder extends Responder {
   Responder target();
 
   @Override
+  default boolean transforms() {
+    return target().transforms();
+  }
+
+  @Override
   default Object connection() {
     return target().connection();
   }

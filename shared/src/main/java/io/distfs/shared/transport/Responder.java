@@ -17,6 +17,11 @@ public interface Responder {
   /** Sends the caller to the leader; null if none is known now. */
   void redirect(@Nullable ServerId leader);
 
+  /** Whether {@link #reply} may compute much, so that no event loop should call it. */
+  default boolean transforms() {
+    return false;
+  }
+
   /** Equal for the requests that have arrived on one connection. */
   default Object connection() {
     return this;

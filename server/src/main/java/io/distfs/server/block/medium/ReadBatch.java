@@ -42,8 +42,11 @@ public final class ReadBatch {
 
   private void complete(int index) throws IOException {
     if (results == null) {
-      // For a single read, pread saves a system call.
-      results = reads.size() == 1 ? new long[1] : ParallelReads.run(reads);
+      // First, so that nothing is submitted again after a failure, when a buffer has been freed.
+      results = new long[reads.size()];
+      if (reads.size() > 1) { // for a single read, pread saves a system call
+        results = ParallelReads.run(reads);
+      }
     }
     ParallelReads.Read read = reads.get(index);
     long bytes = read.into().byteSize();
