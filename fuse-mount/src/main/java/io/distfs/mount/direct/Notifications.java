@@ -15,6 +15,7 @@ import io.distfs.mount.adapter.NotificationPool;
 import io.distfs.mount.pagecache.KernelCache;
 import io.distfs.mount.pagecache.SizeNotification;
 import io.distfs.shared.error.Errno;
+import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.FileName;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Footprint.Entry;
@@ -141,7 +142,11 @@ final class Notifications implements KernelCache, AutoCloseable {
   @Override
   public Set<Entry> expireWithin(List<Entry> entries, Duration limit) {
     Set<Entry> expired = ConcurrentHashMap.newKeySet();
-    Waiting.upTo(expireSoon(entries, expired::add), limit);
+    try {
+      Waiting.upTo(expireSoon(entries, expired::add), limit);
+    } catch (FsException e) {
+      LOG.debug("dentries are left to their timeout: {}", e.getMessage());
+    }
     return Set.copyOf(expired);
   }
 

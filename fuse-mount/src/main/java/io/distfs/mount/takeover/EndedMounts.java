@@ -30,8 +30,15 @@ public record EndedMounts(
   public void finishKept() {
     Descriptors kept = supervision.fetchKept();
     if (kept != null) {
-      finish(kept, open(kept));
+      new EndedMounts(supervision, this::privateClient, limit).finish(kept, open(kept));
     }
+  }
+
+  /** The options are those of the new mount, which may admit users that the old one did not. */
+  private ResumableClient privateClient(MountState state) {
+    ResumableClient client = clients.apply(state);
+    client.keepRescuedFiles();
+    return client;
   }
 
   /** A state that cannot be read is given up, or the keeper would block the mount for ever. */
@@ -54,14 +61,17 @@ public record EndedMounts(
       descriptors.close();
       return;
     }
+    List<StateRecord> records = state.records().load();
+    // Before the attempt counts: a wrong setting is no reason to give the changes up.
+    ResumableClient client =
+        records.stream().anyMatch(EndedMounts::isUnsent) ? clients.apply(state) : null;
     // Bounded, because calls block for as long as a flush that kills its process is repeated.
     boolean mayFlush = state.end() <= MountState.DEATHS_MAX;
-    List<StateRecord> records = state.records().load();
-    if (mayFlush && records.stream().anyMatch(EndedMounts::isUnsent)) {
+    if (mayFlush && client != null) {
       CompletableFuture<Void> done = new CompletableFuture<>();
       Runtime.getRuntime().addShutdownHook(new Thread(done::join, "last-flush"));
       try {
-        flush(state);
+        flush(state, client);
       } finally {
         done.complete(null);
       }
@@ -75,10 +85,9 @@ public record EndedMounts(
     return record instanceof ReplayRecord.Entry || record instanceof ReplayRecord.Damaged;
   }
 
-  private void flush(MountState state) {
+  private void flush(MountState state, ResumableClient client) {
     LOG.warn("{} has ended without a daemon; sending its unsent changes", state.identity().point());
     supervision.invocation().reportFlush();
-    ResumableClient client = clients.apply(state);
     long incarnation = state.nextIncarnation();
     state.begin(incarnation);
     client.resume(client.inherit(new InheritedState(incarnation, state.records().load())));
