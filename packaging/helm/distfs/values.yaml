@@ -61,7 +61,7 @@ servers:
 # Where the plugin, the mount and the keeper run: on every node whose pods use volumes.
 nodes:
   kubeletDirectory: /var/lib/kubelet
-  # Holds the mount point and rescued data.
+  # Holds the mount point and rescued data. Only root may be able to change it, or rescued data stays in the pod.
   stateDirectory: /var/lib/distfs-csi
   priorityClassName: system-node-critical
   nodeSelector: {kubernetes.io/os: linux}
