@@ -132,6 +132,7 @@ public final class FileIo {
   /** As {@link io.distfs.client.vfs.Vfs#writeBack}. Earlier losses are left for fsync to report. */
   public void writeBack(OpenDescriptor descriptor, long offset, ByteBuffer source) {
     requireWithinLimit(offset, source.remaining());
+    var _ = behind.leases().credit().spend(source.remaining()); // a recall may wait for this call
     OpenInode file = descriptor.file();
     Lock shared = changes.acquire(file.order().readLock());
     try {

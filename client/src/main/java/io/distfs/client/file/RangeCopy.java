@@ -115,7 +115,8 @@ final class RangeCopy {
     Deadline deadline = Deadline.in(parts.clock(), parts.settings().deadline());
     return length > 0
         && target.content().size() + length <= parts.inlineBytesMax()
-        && reader.seek(source.file, source.offset, false, deadline) >= source.offset + length;
+        && reader.seek(source.file, source.offset, false, deadline) >= source.offset + length
+        && parts.behind().leases().credit().spend(length).isDone();
   }
 
   private long byHand(Range rest, OpenInode target, long to) {

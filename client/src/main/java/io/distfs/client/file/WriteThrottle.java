@@ -45,6 +45,7 @@ final class WriteThrottle {
       parts.behind().awaitRoomInQueue();
     }
     file.awaitLessThan(parts.behind().pace().fileBytesMax());
+    parts.metadata().awaitDirty(parts.behind().leases().credit().spend(bytes), "earlier writes");
   }
 
   /** Returns when the dirty bytes fit the window, all earlier ones are gone, or uploads stall. */

@@ -60,6 +60,7 @@ public final class LeaseKeeper {
   private final Executor background;
   private final FrontEnd frontEnd;
   private final RecallLoop recalls;
+  private final CreditKeeper credits;
   private final AtomicBoolean cleaning = new AtomicBoolean();
   private final ReentrantLock lock = Scheduler.current().newLock();
 
@@ -156,6 +157,7 @@ public final class LeaseKeeper {
     this.background = parts.background();
     this.frontEnd = parts.frontEnd();
     this.recalls = new RecallLoop(parts);
+    this.credits = new CreditKeeper(parts, recalls);
     this.nextNanos = clock.nanos();
   }
 
@@ -210,6 +212,7 @@ public final class LeaseKeeper {
     if (session == null || leader == null || session.isResuming() || !metadata.replays().isOpen()) {
       return;
     }
+    credits.tick();
     if (!metadata.keepAlives().isAwaited(session, leader) && isDue(leader)) {
       keepAlive(leader, session);
     }
@@ -273,6 +276,7 @@ public final class LeaseKeeper {
     writes.room(reply.hasRoom() || reply.isInlineFull(), reply.isInlineFull());
     writes.hints(reply.hints());
     if (reply.hints().contains(LeasedKeepAlive.Hint.FILE_LIMITS)
+        && writes.credit().state() == QuotaCredit.State.NONE // whose mode includes this one
         && !session.equals(bounded.getAndSet(session))) {
       background.execute(() -> declareBounded(session));
     }

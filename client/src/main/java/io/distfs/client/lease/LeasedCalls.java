@@ -17,6 +17,7 @@ import io.distfs.shared.message.AwaitLease;
 import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Generation;
+import io.distfs.shared.message.Lease;
 import io.distfs.shared.message.LeasedKeepAlive;
 import io.distfs.shared.message.LeasedOutcome;
 import io.distfs.shared.message.LeasedQuery;
@@ -286,6 +287,15 @@ public final class LeasedCalls implements MetaCalls {
     if (change instanceof Mutation.Together) {
       writes.flushed(command.sequence(), touched);
       return;
+    }
+    if (change instanceof Mutation.SetSessionMode) {
+      writes.modeChanged(command.sequence());
+    } else if (Mutation.Together.takes(change)
+        && writes.hasHint(LeasedKeepAlive.Hint.QUOTAS)
+        && writes.hasHint(LeasedKeepAlive.Hint.SAFE_DEFAULTS)) {
+      writes
+          .credit()
+          .noteOutcome(reply.leases().stream().anyMatch(lease -> lease.kind() == Lease.Kind.WRITE));
     }
     held.answered(reply.generation(), reply.leases(), touched, asked);
     writes.granted(

@@ -226,7 +226,8 @@ final class RecallLoop {
                 });
   }
 
-  private void commit(List<WriteLeases.Held> stopped) {
+  /** Commits what was changed under stopped leases, and gives them up. ETIMEDOUT. */
+  void commit(List<WriteLeases.Held> stopped) {
     List<InodeId> inodes = stopped.stream().map(lease -> lease.inode).toList();
     parts.ahead().emptyBuffers(inodes);
     parts.writes().close(stopped);

@@ -52,6 +52,7 @@ public final class WriteLeases {
   private final HeldLeases reads;
   private final ClientClock clock;
   private final RememberedCommands commands = new RememberedCommands();
+  private final QuotaCredit credit;
   private final ReentrantLock lock = Scheduler.current().newLock();
 
   @GuardedBy("lock")
@@ -81,6 +82,10 @@ public final class WriteLeases {
 
   @GuardedBy("lock")
   private long burstUntilNanos;
+
+  /** The command that has ended the last credit. A late outcome from before it brings no lease. */
+  @GuardedBy("lock")
+  private long creditEndSequence;
 
   private volatile boolean room;
   private volatile boolean inlineFull;
@@ -121,6 +126,7 @@ public final class WriteLeases {
   public WriteLeases(HeldLeases reads, ClientClock clock) {
     this.reads = reads;
     this.clock = clock;
+    this.credit = new QuotaCredit(clock);
     this.burstUntilNanos = clock.nanos();
     this.recalled = new ReleaseTimes(clock.nanos());
     Arrays.fill(settledNanos, clock.nanos());
@@ -134,6 +140,23 @@ public final class WriteLeases {
   /** While this is locked, which is to be brief, no lease comes or goes and no change ends. */
   public Lock lock() {
     return lock;
+  }
+
+  /** What limits write-behind near a quota. */
+  public QuotaCredit credit() {
+    return credit;
+  }
+
+  /** The session's mode has changed with this command. */
+  void modeChanged(long sequence) {
+    lock.lock();
+    try {
+      if (credit.state() == QuotaCredit.State.SPENT) {
+        creditEndSequence = Math.max(creditEndSequence, sequence);
+      }
+    } finally {
+      lock.unlock();
+    }
   }
 
   RememberedCommands commands() {
@@ -382,6 +405,7 @@ public final class WriteLeases {
       for (Lease lease : given) {
         InodeId inode = lease.inode();
         if (lease.kind() == Lease.Kind.WRITE
+            && sequence >= creditEndSequence
             && (waited.has(inode) || isUnchanged.test(inode))
             && askedNanos - recalled.nanos(inode) >= 0
             && isKnown(inode, askedNanos)) {
@@ -423,6 +447,16 @@ public final class WriteLeases {
         }
       }
       return stopped;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** As {@link #stop} of all, those of inodes that are being made included. */
+  List<Held> stopAll() {
+    lock.lock();
+    try {
+      return stop(held.keySet());
     } finally {
       lock.unlock();
     }
@@ -486,6 +520,8 @@ public final class WriteLeases {
     try {
       held.clear();
       commands.end();
+      creditEndSequence = 0;
+      credit.end();
     } finally {
       lock.unlock();
     }

@@ -103,7 +103,9 @@ final class QuotaAllowance {
   private boolean take(long more) {
     bytes += more;
     files += leases.hasHint(LeasedKeepAlive.Hint.FILE_LIMITS) ? 1 : 0;
-    if (bytes <= BYTES_MAX && files < SessionMode.CREATES_AHEAD_MAX) {
+    if (bytes <= BYTES_MAX
+        && files < SessionMode.CREATES_AHEAD_MAX
+        && leases.credit().spend(more).isDone()) {
       return true;
     }
     bytes = 0;

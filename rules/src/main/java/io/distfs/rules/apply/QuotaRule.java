@@ -33,6 +33,9 @@ final class QuotaRule {
   /** About what a mount can have dirty and in flight. */
   static final long TIGHT_BYTES = 256L << 20;
 
+  /** For a session in {@link SessionMode#ON_CREDIT}; several mounts may spend theirs at once. */
+  static final long TIGHT_BYTES_ON_CREDIT = 4 * SessionMode.CREDIT_BYTES;
+
   static final long TIGHT_FILES = 20_000;
 
   /** For a session in {@link SessionMode#BOUNDED_CREATES}; leaves time for a recall to arrive. */
@@ -149,16 +152,24 @@ final class QuotaRule {
       isExceeded |=
           more.bytes() > Math.max(0, status.bytesLeft(now))
               || more.files() > Math.max(0, status.filesLeft(now));
-      areBytesTight |= status.bytesLeft(now + TIGHT_SECONDS) - TIGHT_BYTES < more.bytes();
+      long bytesLeft = status.bytesLeft(now + TIGHT_SECONDS);
+      areBytesTight |=
+          bytesLeft - TIGHT_BYTES < more.bytes()
+              && (bytesLeft - TIGHT_BYTES_ON_CREDIT < more.bytes()
+                  || !Sessions.isIn(transition, SessionMode.ON_CREDIT));
       long filesLeft = status.filesLeft(now + TIGHT_SECONDS);
       areFilesTight |=
           filesLeft - TIGHT_FILES < more.files()
-              && (filesLeft - TIGHT_FILES_BOUNDED < more.files()
-                  || !Sessions.isIn(transition, SessionMode.BOUNDED_CREATES));
+              && (filesLeft - TIGHT_FILES_BOUNDED < more.files() || !boundsCreates(transition));
     }
     boolean withholdsAll =
         areBytesTight || (areFilesTight && transition.level() < Level.RESILIENCE);
     return new Verdict(isExceeded, withholdsAll, areFilesTight);
+  }
+
+  private static boolean boundsCreates(Transition transition) {
+    return Sessions.isIn(transition, SessionMode.BOUNDED_CREATES)
+        || Sessions.isIn(transition, SessionMode.ON_CREDIT);
   }
 
   private void updateIndex(InodeChange change) {

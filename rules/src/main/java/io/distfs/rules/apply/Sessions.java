@@ -175,7 +175,10 @@ final class Sessions {
   static Result resume(Transition transition) {
     Written.forgetAll(transition.transaction(), transition.session().session());
     LateDeliveryRule.endDaemon(transition, transition.session().session());
-    return new Result.None();
+    // Nor does it know of its predecessor's credit, and so would not keep to it.
+    return isIn(transition, SessionMode.ON_CREDIT)
+        ? setMode(transition, SessionMode.BOUNDED_CREATES)
+        : new Result.None();
   }
 
   static Result setMode(Transition transition, SessionMode mode) {

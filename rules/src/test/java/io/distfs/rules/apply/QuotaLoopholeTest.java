@@ -11,6 +11,7 @@ import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Answer;
+import io.distfs.shared.message.Command;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Query;
 import io.distfs.shared.message.SessionMode;
@@ -20,6 +21,7 @@ import io.distfs.shared.setting.Setting;
 import io.distfs.shared.setting.SettingsOwner;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -193,6 +195,34 @@ class QuotaLoopholeTest {
     assertThat(leased(fs.make(other, "b", FileType.REGULAR, 0644))).contains(other);
     set(other, Setting.QUOTA_FILES, QuotaRule.TIGHT_FILES_BOUNDED);
     assertThat(leased(fs.make(other, "c", FileType.REGULAR, 0644))).doesNotContain(other);
+  }
+
+  @Test
+  void sessionOnCreditGetsLeasesCloserToALimitOfBytesFromLevel17() {
+    set(other, Setting.QUOTA, 200L << 20);
+    set(other, Setting.QUOTA_FILES, 10_000);
+    fs.refused(Errno.EOPNOTSUPP, new Mutation.SetSessionMode(SessionMode.ON_CREDIT));
+    fs.system(new Mutation.RaiseLevel(Level.SAFE_DEFAULTS));
+    assertThat(leased(fs.make(other, "a", FileType.REGULAR, 0644))).isEmpty();
+
+    fs.ok(new Mutation.SetSessionMode(SessionMode.ON_CREDIT));
+    assertThat(leased(fs.make(other, "b", FileType.REGULAR, 0644))).hasSize(2);
+    set(other, Setting.QUOTA, QuotaRule.TIGHT_BYTES_ON_CREDIT - 1);
+    assertThat(leased(fs.make(other, "c", FileType.REGULAR, 0644))).isEmpty();
+  }
+
+  @Test
+  void successorInheritsNoCredit() {
+    set(other, Setting.QUOTA, 200L << 20);
+    fs.system(new Mutation.RaiseLevel(Level.SAFE_DEFAULTS));
+    fs.ok(new Mutation.SetSessionMode(SessionMode.ON_CREDIT));
+
+    var resume = new Mutation.ResumeSession(new UUID(0, 1));
+    long next = fs.lastSequence() + 1;
+    fs.apply(new Command(fs.session(), next, next, resume));
+    fs.ok(resume); // a retry, which advances the scenario's own numbering
+
+    assertThat(leased(fs.make(other, "a", FileType.REGULAR, 0644))).isEmpty();
   }
 
   @Test

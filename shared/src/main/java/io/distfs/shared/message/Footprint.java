@@ -214,7 +214,11 @@ public record Footprint(
       case Mutation.LateDelivery _ -> noInodes(MutationKind.LATE_DELIVERY);
       case Mutation.MarkStale _ -> noInodes(MutationKind.MARK_STALE);
       case Mutation.ResumeSession _ -> noInodes(MutationKind.RESUME_SESSION);
-      case Mutation.SetSessionMode _ -> noInodes(MutationKind.SESSION_MODE);
+      case Mutation.SetSessionMode(SessionMode mode) ->
+          noInodes(
+              mode == SessionMode.ON_CREDIT
+                  ? MutationKind.QUOTA_CREDIT
+                  : MutationKind.SESSION_MODE);
       case Mutation.SaveWalk _, Mutation.IndexReferences _ -> noInodes(MutationKind.WALK);
       case Mutation.CountUsage _ -> noInodes(MutationKind.COUNT_USAGE);
     };

@@ -103,7 +103,7 @@ final class MutationNeeds {
       case Mutation.Trash(TrashChange change) -> ofTrash(change);
       case Mutation.SetSessionMode(SessionMode mode) ->
           switch (mode) {
-            case BOUNDED_CREATES -> Need.NOTHING;
+            case BOUNDED_CREATES, ON_CREDIT -> Need.NOTHING;
             case RESTORING -> Need.never("pass quotas");
           };
       case Mutation.Together _,

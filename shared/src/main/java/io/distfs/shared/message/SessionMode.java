@@ -14,7 +14,16 @@ public enum SessionMode {
    * It restores a snapshot whose result fits. Its drafts pass quotas, and what it removes skips the
    * trash, since another snapshot has it.
    */
-  RESTORING(2);
+  RESTORING(2),
+  /**
+   * As {@link #BOUNDED_CREATES}. It also acknowledges at most {@link #CREDIT_BYTES} before it
+   * leaves this mode and releases its write leases, and so may write behind closer to a limit of
+   * bytes.
+   */
+  ON_CREDIT(3);
+
+  /** See {@link #ON_CREDIT}. */
+  public static final long CREDIT_BYTES = 4L << 20;
 
   /** See {@link #BOUNDED_CREATES}. */
   public static final int CREATES_AHEAD_MAX = 1_024;
