@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * is flushed into new buffers, however slow the link. Confined to the event loop of its channel.
  */
 final class PacedWriter extends ChannelOutboundHandlerAdapter {
-  static final int SLICE_BYTES = 256 << 10;
+  static final int SLICE_BYTES = 512 << 10;
 
   /** Counts towards the channel's writability. Bound to the event loop on which it was made. */
   private @Nullable PendingWriteQueue queue;

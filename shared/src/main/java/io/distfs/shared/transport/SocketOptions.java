@@ -32,7 +32,7 @@ final class SocketOptions {
   private static final int RECEIVE_BYTES_MAX = 32 << 10;
 
   /** TLS cannot receive in place, so only larger reads save system calls. */
-  private static final int TLS_RECEIVE_BYTES_MAX = 256 << 10;
+  private static final int TLS_RECEIVE_BYTES_MAX = 512 << 10;
 
   private static final int UNWRITABLE_ABOVE_BYTES = 16 << 20;
   private static final int WRITABLE_BELOW_BYTES = 8 << 20;
