@@ -46,7 +46,7 @@ record Scenario(Map<Knob, Integer> knobs, List<Step> steps) {
     COMPRESSION(0, 1, 2),
     DEDUP(0, 1),
     TRASH(0, 1),
-    QUOTA_KIB(0, 0, 1 << 20, 2048),
+    QUOTA_KIB(0, 0, 1 << 20, 2048, 0, 0, 100 << 10, 2048),
     SCHEDULE(0, 0, 0, 1),
     /** After the faults, the server that was struck last is drained. */
     LAST_DRAIN(0, 0, 1),
