@@ -75,7 +75,7 @@ final class BlockReader {
 
     Round(BlockSlice wanted, Deadline end) {
       this.wanted = wanted;
-      this.untried = replicas(wanted.block()).iterator();
+      this.untried = replicas(wanted).iterator();
       this.end = end;
     }
 
@@ -230,9 +230,10 @@ final class BlockReader {
         .anyMatch(server -> !block.servers().contains(server) && health.live(server));
   }
 
-  private List<ServerId> replicas(BlockInfo block) {
+  private List<ServerId> replicas(BlockSlice wanted) {
+    BlockInfo block = wanted.block();
     if (!(block.location() instanceof Location.Stored)) {
-      return health.inReadOrder(block.servers());
+      return health.inReadOrder(block.servers(), wanted.length());
     }
     // The first gateway has its frames cached.
     List<ServerId> live = block.servers().stream().filter(health::live).toList();
@@ -256,12 +257,13 @@ final class BlockReader {
     var response =
         calls.readBlock(
             info.address(), round.wanted.request(), round.end.leftAtMost(ATTEMPT_LIMIT));
-    health.begin(server);
+    int load = ReplicaOrder.loadOf(round.wanted.length());
+    health.begin(server, load);
     return response
         .thenApply(bytes -> verified(server, round.wanted, bytes))
         .handle(
             (range, thrown) -> {
-              health.end(server);
+              health.end(server, load);
               FsException failure = thrown == null ? null : operatingError(thrown);
               if (!isGateway && (failure == null || failure.errno() == Errno.ETIMEDOUT)) {
                 health.readTimes().record(server, began);

@@ -246,7 +246,7 @@ final class BlockWriter {
     List<ServerId> rest = chain.subList(1, chain.size());
     Duration limit =
         job.deadline.leftAtMost(FORCE_LIMIT.multipliedBy(chain.size()).plus(TRANSFER_SLACK));
-    health.begin(chain.getFirst());
+    health.begin(chain.getFirst(), 1);
     try {
       int offset = 0;
       while (job.bytes() - offset > BlockPiece.BYTES_MAX) {
@@ -267,7 +267,7 @@ final class BlockWriter {
               ? batcher.add(new UploadBatcher.Upload(chain.getFirst(), first, piece, data, limit))
               : calls.sendLastPiece(first, piece, data, limit));
     } finally {
-      health.end(chain.getFirst());
+      health.end(chain.getFirst(), 1);
     }
   }
 

@@ -22,6 +22,9 @@ final class ReadTimes {
   /** Reads that take longer queue for a disk or a link, so a second replica adds throughput. */
   private static final long CONGESTED_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(10);
 
+  /** With a readahead of 8 MiB in flight, that is the speed of a hard disk. */
+  private static final long CONGESTED_NANOS_PER_BYTE = 40;
+
   private static final int READS_KEPT = 4;
 
   /** A time is trusted for so many times its length, so probes cost a reader about 5 %. */
@@ -93,8 +96,9 @@ final class ReadTimes {
             .anyMatch(other -> typicalNanos(other) <= own / FACTOR && isUsable.test(other));
   }
 
-  boolean isCongested(ServerId server) {
-    return typicalNanos(server) >= CONGESTED_NANOS_MIN;
+  /** Whether its recent reads took too long for one of that size. */
+  boolean isCongested(ServerId server, int bytes) {
+    return typicalNanos(server) >= CONGESTED_NANOS_MIN + CONGESTED_NANOS_PER_BYTE * bytes;
   }
 
   private long typicalNanos(ServerId server) {

@@ -16,8 +16,11 @@ import java.util.concurrent.atomic.AtomicInteger;
  * wake-ups. Each client ranks the servers differently, so many clients spread over all of them.
  */
 final class ReplicaOrder {
-  /** With more requests in flight, a connection gains nothing from further ones. */
+  /** With more in flight, a connection gains nothing from further requests. */
   static final int LOAD_MAX = 32;
+
+  /** A read counts once for each so many bytes, so that the limit is also 8 MiB. */
+  private static final int LOAD_UNIT_BYTES = 256 << 10;
 
   private final ServerHealth health;
   private final long seed = Scheduler.current().random().nextLong();
@@ -30,11 +33,15 @@ final class ReplicaOrder {
     this.health = health;
   }
 
+  static int loadOf(int readBytes) {
+    return Math.max(1, Math.ceilDiv(readBytes, LOAD_UNIT_BYTES));
+  }
+
   /**
    * Live servers first, and slow ones last of those. If the preferred one is congested, the least
    * loaded leads, and equal ones alternate.
    */
-  List<ServerId> of(List<ServerId> replicas) {
+  List<ServerId> of(List<ServerId> replicas, int readBytes) {
     List<Candidate> order = new ArrayList<>(replicas.size());
     for (ServerId server : replicas) {
       int penalty = !health.live(server) ? 2 : health.isSlow(server, replicas) ? 1 : 0;
@@ -43,14 +50,15 @@ final class ReplicaOrder {
     }
     Comparator<Candidate> byHealth = Comparator.comparingInt(Candidate::penalty);
     order.sort(byHealth.thenComparingLong(Candidate::rank));
-    if (!order.isEmpty() && isCongested(order.getFirst())) {
+    if (!order.isEmpty() && isCongested(order.getFirst(), readBytes)) {
       Collections.rotate(order, turn.getAndIncrement() & 0xFF);
       order.sort(byHealth.thenComparingInt(Candidate::load));
     }
     return order.stream().map(Candidate::server).toList();
   }
 
-  private boolean isCongested(Candidate candidate) {
-    return candidate.load >= LOAD_MAX || health.readTimes().isCongested(candidate.server);
+  private boolean isCongested(Candidate candidate, int readBytes) {
+    return candidate.load >= LOAD_MAX
+        || health.readTimes().isCongested(candidate.server, readBytes);
   }
 }

@@ -48,8 +48,8 @@ final class ServerHealth {
   }
 
   /** As {@link ReplicaOrder#of}. */
-  List<ServerId> inReadOrder(List<ServerId> replicas) {
-    return order.of(replicas);
+  List<ServerId> inReadOrder(List<ServerId> replicas, int readBytes) {
+    return order.of(replicas, readBytes);
   }
 
   /** Whether another of a block's replicas that is live should be read instead. */
@@ -166,17 +166,17 @@ final class ServerHealth {
     }
   }
 
-  /** Counts a request to the server. */
-  void begin(ServerId server) {
-    count(server, 1);
+  /** Counts a request to the server, with its weight. */
+  void begin(ServerId server, int load) {
+    count(server, load);
   }
 
   /** The request is over. */
-  void end(ServerId server) {
-    count(server, -1);
+  void end(ServerId server, int load) {
+    count(server, -load);
   }
 
-  /** Requests to the server now. */
+  /** The weight of the requests to the server now. */
   int load(ServerId server) {
     lock.lock();
     try {

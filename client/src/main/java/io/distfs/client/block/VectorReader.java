@@ -86,7 +86,7 @@ final class VectorReader {
     List<Call> round = new ArrayList<>();
     while (!left.isEmpty()) {
       Item first = left.getFirst();
-      ServerInfo server = preferred(first.replicas);
+      ServerInfo server = preferred(first.replicas, bytesOf(left));
       if (server == null) {
         left.removeFirst();
         continue;
@@ -103,8 +103,12 @@ final class VectorReader {
     return round;
   }
 
-  private @Nullable ServerInfo preferred(List<ServerId> replicas) {
-    for (ServerId id : health.inReadOrder(replicas)) {
+  private static int bytesOf(List<Item> items) {
+    return items.stream().mapToInt(item -> item.slice.length()).sum();
+  }
+
+  private @Nullable ServerInfo preferred(List<ServerId> replicas, int bytes) {
+    for (ServerId id : health.inReadOrder(replicas, bytes)) {
       ServerInfo server = maps.get().server(id);
       if (server != null && health.live(id) && !health.isSlow(id, replicas)) {
         return server;
@@ -124,7 +128,7 @@ final class VectorReader {
             : calls.readVector(server.address(), new VectorRead(ranges), limit);
     // Not when it is received: responses are awaited one after another.
     var _ = response.thenRun(() -> health.readTimes().record(server.id(), began));
-    health.begin(server.id());
+    health.begin(server.id(), ReplicaOrder.loadOf(bytesOf(items)));
     return new Call(server.id(), items, response);
   }
 
@@ -145,7 +149,7 @@ final class VectorReader {
       failed(call.server, call.items, e);
       return false;
     } finally {
-      health.end(call.server);
+      health.end(call.server, ReplicaOrder.loadOf(bytesOf(call.items)));
     }
   }
 

@@ -25,6 +25,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Readers avoid a replica while it is far slower than the others. */
 final class SlowReplicaTest {
@@ -133,13 +135,30 @@ final class SlowReplicaTest {
   }
 
   @Test
-  void readsBeyondTheLimitGoToTheOtherReplicas() {
+  void largeReadsMayTakeLongerBeforeTheySpread() {
     ServerHealth health = new ServerHealth(clock);
     List<ServerId> replicas = write().servers();
-    ServerId usual = health.inReadOrder(replicas).getFirst();
+    ServerId usual = health.inReadOrder(replicas, 1 << 20).getFirst();
+    for (int i = 0; i < 2; i++) {
+      long began = health.readTimes().begin();
+      clock.advance(Duration.ofMillis(30));
+      health.readTimes().record(usual, began);
+    }
+    health.begin(usual, 1);
 
-    for (int i = 0; i < 2 * ReplicaOrder.LOAD_MAX; i++) {
-      health.begin(health.inReadOrder(replicas).getFirst());
+    assertThat(health.inReadOrder(replicas, 1 << 20)).startsWith(usual);
+    assertThat(health.inReadOrder(replicas, 4096)).endsWith(usual);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"4096, 32", "1048576, 8"})
+  void readsBeyondTheLimitGoToTheOtherReplicas(int bytes, int readsMax) {
+    ServerHealth health = new ServerHealth(clock);
+    List<ServerId> replicas = write().servers();
+    ServerId usual = health.inReadOrder(replicas, bytes).getFirst();
+
+    for (int i = 0; i < 2 * readsMax; i++) {
+      health.begin(health.inReadOrder(replicas, bytes).getFirst(), ReplicaOrder.loadOf(bytes));
     }
 
     for (ServerId server : replicas) {
