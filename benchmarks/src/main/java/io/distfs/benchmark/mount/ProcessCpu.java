@@ -2,9 +2,9 @@ package io.distfs.benchmark.mount;
 
 import io.distfs.shared.proc.ProcessFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
@@ -13,19 +13,13 @@ import java.util.stream.Collectors;
  * @param childrenMillis that of the commands that this process has run to their end
  */
 record ProcessCpu(Map<ProcessHandle, Long> millis, long childrenMillis) {
-  // cutime and cstime of proc_pid_stat(5), counted from the state, which follows the name.
-  private static final int CHILDREN_USER_TICKS = 13;
-  private static final int CHILDREN_SYSTEM_TICKS = 14;
-  private static final long TICK_MILLIS = 10;
 
   static ProcessCpu now() throws IOException {
-    String own = Files.readString(ProcessFiles.own("stat"));
-    String[] fields = own.substring(own.lastIndexOf(')') + 2).split(" ", -1);
-    long ticks =
-        Long.parseLong(fields[CHILDREN_USER_TICKS]) + Long.parseLong(fields[CHILDREN_SYSTEM_TICKS]);
+    long childrenNanos =
+        ProcessFiles.of(ProcessHandle.current().pid()).blocking().stat().childrenCpuNanos();
     return new ProcessCpu(
         ProcessHandle.allProcesses().collect(Collectors.toMap(each -> each, ProcessCpu::millisOf)),
-        ticks * TICK_MILLIS);
+        TimeUnit.NANOSECONDS.toMillis(childrenNanos));
   }
 
   /** Subtracts by process: an unmounted daemon may exit between the readings. */

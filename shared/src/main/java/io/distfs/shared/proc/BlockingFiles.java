@@ -16,6 +16,8 @@ public final class BlockingFiles {
   // Fields of proc_pid_stat(5), counted from the state, which follows the name.
   private static final int USER_TICKS = 11;
   private static final int SYSTEM_TICKS = 12;
+  private static final int CHILDREN_USER_TICKS = 13;
+  private static final int CHILDREN_SYSTEM_TICKS = 14;
   private static final int START_TICKS = 19;
   private static final long TICK_NANOS = 10_000_000;
 
@@ -26,9 +28,10 @@ public final class BlockingFiles {
    *
    * @param hasEnded whether it is a zombie or dead
    * @param cpuNanos processor time, in steps of 10 ms
+   * @param childrenCpuNanos that of the children that it has waited for
    * @param startTicks clock ticks from boot to its start
    */
-  public record Stat(boolean hasEnded, long cpuNanos, long startTicks) {}
+  public record Stat(boolean hasEnded, long cpuNanos, long childrenCpuNanos, long startTicks) {}
 
   BlockingFiles(ProcessFiles process) {
     this.process = process;
@@ -39,8 +42,13 @@ public final class BlockingFiles {
     String[] fields = line.substring(line.lastIndexOf(')') + 2).split(" ", -1);
     return new Stat(
         fields[0].equals("Z") || fields[0].equals("X"),
-        (Long.parseLong(fields[USER_TICKS]) + Long.parseLong(fields[SYSTEM_TICKS])) * TICK_NANOS,
+        nanos(fields[USER_TICKS], fields[SYSTEM_TICKS]),
+        nanos(fields[CHILDREN_USER_TICKS], fields[CHILDREN_SYSTEM_TICKS]),
         Long.parseLong(fields[START_TICKS]));
+  }
+
+  private static long nanos(String userTicks, String systemTicks) {
+    return (Long.parseLong(userTicks) + Long.parseLong(systemTicks)) * TICK_NANOS;
   }
 
   /** The kernel function in which it sleeps, or "0"; see proc_pid_wchan(5). */

@@ -62,7 +62,7 @@ class ProcessFilesTest {
   void theFieldsOfAStatFollowTheLastParenthesis() throws IOException {
     String line = "7 (a) R (b) Z 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17 18 19 20\n";
     assertThat(with("stat", line).blocking().stat())
-        .isEqualTo(new BlockingFiles.Stat(true, 230_000_000, 19));
+        .isEqualTo(new BlockingFiles.Stat(true, 230_000_000, 270_000_000, 19));
   }
 
   @Test
