@@ -113,6 +113,26 @@ final class EndedMountIT {
 
   @Tag("full")
   @Test
+  void startsWithAWrongSettingDoNotUseUpTheLastFlush() throws IOException {
+    run(
+        """
+        kill_under_separate_keeper
+        umount -ic $M
+        signal_servers CONT
+        touch $D/rescue.file
+        for _ in {1..6}; do
+          fails rescue.file distfs-mount $M -f --servers $servers -o keeper=$D/keeper,rescue-directory=$D/rescue.file
+        done
+        daemon
+        await serves
+        is_sent
+        umount -i $M
+        wait $daemon
+        """);
+  }
+
+  @Tag("full")
+  @Test
   void aNewMountRescuesWhatItCannotSendEvenIfItIsToldToStop() throws IOException {
     run(
         """
