@@ -72,6 +72,9 @@ abstract class KernelScenarios {
             bash /scratch/start a & first=$!
             bash /scratch/start b write-behind=true
             wait $first
+            # An emulated JVM takes seconds to load the classes of its first upload. Beside a busy
+            # second mount, that can outlast the limit of a new connection.
+            for m in a b; do dd if=/dev/urandom of=/scratch/$m/first.$m bs=200K count=1 conv=fsync status=none; done
             grep 'write-behind is' /share/[ab].log
             findmnt -t fuse.distfs,fuseblk.distfs -o TARGET,FSTYPE
             """
