@@ -223,11 +223,11 @@ class LossReportsTest {
       }
       case DAEMON_DIED -> {
         write(LARGE);
-        replaceDaemon(daemon.journal.copy());
+        replaceDaemon(daemon.kill());
       }
       case OLD_DAEMON_DIED -> {
         write(LARGE);
-        replaceDaemon(daemon.journal.copyWithoutReplay());
+        replaceDaemon(daemon.kill().copyWithoutReplay());
       }
     }
   }

@@ -244,7 +244,7 @@ final class ReplayTest {
   @Test
   void aHeldSyncDoesNotWaitForAReplayBeyondItsLimit() {
     save("new", SMALL);
-    var _ = succeed(daemon.journal.copy(), Command.class::isInstance);
+    var _ = succeed(daemon.kill(), Command.class::isInstance);
     var sync = new HeldSync(Duration.ofMillis(100), () -> true);
     assertThat(CompletableFuture.runAsync(() -> sync.run(client.vfs::syncAll)))
         .failsWithin(Duration.ofSeconds(20))
@@ -360,7 +360,7 @@ final class ReplayTest {
     save("new", SMALL);
     rename("old", "moved");
     long renamed = changeOf(Mutation.Rename.class).position();
-    MemoryJournal left = daemon.journal.copy();
+    MemoryJournal left = daemon.kill();
     left.put(new ReplayRecord.Attempt(changeOf(Mutation.MakeNode.class).position(), 3, false));
     List<StateRecord> written = new CopyOnWriteArrayList<>();
     left.onPut = written::add;
@@ -503,7 +503,7 @@ final class ReplayTest {
 
     var _ =
         succeed(
-            daemon.journal.copy(),
+            daemon.kill(),
             message -> {
               if (message instanceof Query.RoomFor && requests.incrementAndGet() == 2) {
                 cluster.blocks.full.clear();
@@ -519,7 +519,7 @@ final class ReplayTest {
   void callsTimeOutWhileTheReplayCannotReachTheServers() {
     save("new", SMALL);
     lose(Command.class::isInstance, FakeCluster.Fault.LOSE_REQUEST);
-    var _ = succeed(daemon.journal.copy(), Command.class::isInstance);
+    var _ = succeed(daemon.kill(), Command.class::isInstance);
     clock.run(100);
     assertErrno(Errno.ETIMEDOUT, () -> client.lookup("new"));
     heal();
@@ -532,8 +532,8 @@ final class ReplayTest {
     ResumableClient.Reopened reopened =
         new ResumableClient.Reopened(
             new InheritedState(0, List.of()), Map.of(), Map.of(), Set.of());
-    MemoryJournal left = daemon.journal.copy();
     MetaSession session = metadata().sessionForReplay();
+    MemoryJournal left = end == End.SESSION ? daemon.journal : daemon.kill();
     if (end != End.SESSION) {
       daemon.resumable.leave();
     }
