@@ -134,6 +134,7 @@ public record NodeKey(KeyId id, PrivateKey key, X509Certificate certificate) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
     command.addAll(ONE_ROUND);
+    command.add("-J-XX:TieredStopAtLevel=1"); // it ends before optimizing pays
     command.addAll(
         List.of(
             "-genkeypair",
