@@ -13,6 +13,10 @@
   <artifactId>distfs-client</artifactId>
   <name>DistFS client</name>
 
+  <properties>
+    <distfs.testForks>2</distfs.testForks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.distfs</groupId>

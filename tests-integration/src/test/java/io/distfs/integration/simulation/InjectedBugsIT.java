@@ -46,9 +46,8 @@ final class InjectedBugsIT {
   private String search(InjectedBug bug, String seeds, String... options) {
     List<String> arguments =
         Stream.concat(Stream.of("--bug", bug.name(), seeds), Stream.of(options)).toList();
-    // Most searches end within fifty seeds, before the optimizing compiler pays.
-    List<String> jvm =
-        arguments.contains("--shrink") ? List.of() : List.of("-XX:TieredStopAtLevel=1");
+    // Most searches end within fifty seeds.
+    List<String> jvm = arguments.contains("--shrink") ? List.of() : List.of(SimulationJvm.BRIEF);
     String text =
         SimulationJvm.withoutPasses(
             new SimulationJvm(classesOf(bug), jvm)

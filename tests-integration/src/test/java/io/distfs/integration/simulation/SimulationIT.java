@@ -26,8 +26,9 @@ final class SimulationIT {
 
   @TempDir private Path directory;
 
-  private void assertPass(Duration limit, List<String> runs, int count) {
-    Shell.Output output = new SimulationJvm(directory).run(limit, SimulationMain.class, runs);
+  private void assertPass(Duration limit, List<String> runs, int count, String... options) {
+    Shell.Output output =
+        new SimulationJvm(directory, List.of(options)).run(limit, SimulationMain.class, runs);
     assertThat(output.status()).as(() -> SimulationJvm.withoutPasses(output.text())).isZero();
     assertThat(output.text().lines().filter(line -> line.contains(": passed after ")).count())
         .isEqualTo(count);
@@ -64,7 +65,11 @@ final class SimulationIT {
   @Test
   @Tag("core")
   void aRandomGrantPolicyKeepsAllInvariants() {
-    assertPass(SHORT_MAX, List.of("--random-policy", "51..70", "13051..13055", "16011..16015"), 30);
+    assertPass(
+        SHORT_MAX,
+        List.of("--random-policy", "51..70", "13051..13055", "16011..16015"),
+        30,
+        SimulationJvm.BRIEF);
   }
 
   /** {@code ./run-tests --extended} takes the first of the fresh seeds from the commit's hash. */
@@ -76,7 +81,8 @@ final class SimulationIT {
     assertPass(
         SHORT_MAX,
         Stream.concat(Stream.of(fresh + ".." + (fresh + SEEDS - 1)), scenarios.stream()).toList(),
-        SEEDS + SimulationMain.ORDERS * scenarios.size());
+        SEEDS + SimulationMain.ORDERS * scenarios.size(),
+        SimulationJvm.BRIEF);
   }
 
   /** In the opposite order, so that nothing may be left over from the run before. */
@@ -106,7 +112,8 @@ final class SimulationIT {
   private Map<String, List<String>> events(int processors, List<String> seeds) {
     List<String> arguments = Stream.concat(Stream.of("--events"), seeds.stream()).toList();
     Shell.Output output =
-        new SimulationJvm(directory, List.of("-XX:ActiveProcessorCount=" + processors))
+        new SimulationJvm(
+                directory, List.of(SimulationJvm.BRIEF, "-XX:ActiveProcessorCount=" + processors))
             .run(SHORT_MAX, SimulationMain.class, arguments);
     List<String> runs = List.of(output.text().split("trace hash: .*\n", -1));
     assertThat(runs).as("runs that have ended").hasSize(seeds.size() + 1);
@@ -118,7 +125,7 @@ final class SimulationIT {
   @Test
   void simulatedNetworkAndLogKeepTheContractOfTheRealOnes() {
     Shell.Output output =
-        new SimulationJvm(directory)
+        new SimulationJvm(directory, List.of(SimulationJvm.BRIEF))
             .run(SHORT_MAX, PlatformContract.class, List.of(directory.toString()));
 
     assertThat(output.status()).as(output.text()).isZero();
