@@ -54,7 +54,7 @@ public final class ServerProcess {
 
   /** A launcher of the version installed on its machine. */
   public String bin(String name) {
-    ServerClassArchive.prepare(launchers.apply("distfs-server"));
+    StartupCaches.prepare(launchers.apply("distfs-server"));
     return launchers.apply(name);
   }
 
