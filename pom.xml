@@ -80,11 +80,12 @@
     <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
     <!-- Tests tagged `full` are the long forms: the profile long-tests runs a selection of them. -->
     <distfs.excludedTags>full</distfs.excludedTags>
+    <distfs.excludedIntegrationTags>${distfs.excludedTags}</distfs.excludedIntegrationTags>
     <!-- Which short integration tests run, and how their reports' directories begin: see run-tests. -->
     <distfs.includedTags>!none</distfs.includedTags>
     <distfs.reports/>
     <distfs.longTests>none</distfs.longTests>
-    <distfs.rotatingIntegrationTests>none</distfs.rotatingIntegrationTests>
+    <distfs.rotatingIntegrationTests/>
     <distfs.longIntegrationForms>none</distfs.longIntegrationForms>
     <distfs.testHeap>1g</distfs.testHeap>
     <!-- How many test classes run side by side. More where most wait more than they work. -->
@@ -531,7 +532,7 @@
           <version>3.7.0</version>
           <configuration>
             <argLine>${distfs.testJvm}</argLine>
-            <excludedGroups>${distfs.excludedTags}</excludedGroups>
+            <excludedGroups>${distfs.excludedIntegrationTags}</excludedGroups>
             <systemPropertyVariables>
               <distfs.root>${distfs.root}</distfs.root>
             </systemPropertyVariables>

@@ -13,9 +13,9 @@ begin_reports() {
   touch "$root/target/reports-begin"
 }
 
-# Prints this run's reports. An argument limits it to the directories whose names begin so.
+# Prints this run's reports.
 reports() {
-  find "$root"/*/target -maxdepth 2 -path "$root/*/target/${1-}*-reports/TEST-*.xml" \
+  find "$root"/*/target -maxdepth 2 -path "$root/*/target/*-reports/TEST-*.xml" \
     -newer "$root/target/reports-begin" -print0 2>/dev/null | xargs -0 -r cat
 }
 
@@ -65,9 +65,9 @@ failure_details() {
 }
 
 # Prints one line per test of all reports: passed, failed or skipped, a tab, CLASS#METHOD, and but for
-# those that passed another tab and the beginning of why. The argument is that of `reports`.
+# those that passed another tab and the beginning of why.
 test_results() {
-  reports "${1-}" |
+  reports |
     awk '
       function attribute(line, name,    rest) {
         if (!match(line, " " name "=\"[^\"]*\"")) return ""
@@ -124,7 +124,7 @@ without_reason() {
 # is one: Surefire is content with a selection that matches nothing.
 report_unrun() {
   local results test unrun=0
-  results=$(test_results long-)
+  results=$(test_results)
   while read -r _ test _; do
     [[ $test == [A-Z]* ]] || continue
     if ! grep -qE "^[a-z]+"$'\t'"[^#]*\.$test\b" <<<"$results"; then

@@ -104,7 +104,6 @@
             <configuration>
               <groups>simulated</groups>
               <argLine>@src/test/resources/simulation/jvm.options -XX:TieredStopAtLevel=1</argLine>
-              <forkCount>1</forkCount>
               <reportsDirectory>${project.build.directory}/simulated-reports</reportsDirectory>
             </configuration>
           </execution>
@@ -136,8 +135,11 @@
             </goals>
             <configuration>
               <groups>${distfs.includedTags}</groups>
-              <excludedGroups>${distfs.excludedTags},alone</excludedGroups>
+              <excludedGroups>${distfs.excludedIntegrationTags},alone</excludedGroups>
               <forkCount>3</forkCount>
+              <systemPropertyVariables>
+                <distfs.slice>${distfs.rotatingIntegrationTests}</distfs.slice>
+              </systemPropertyVariables>
               <reportsDirectory>${project.build.directory}/${distfs.reports}failsafe-reports</reportsDirectory>
             </configuration>
           </execution>
@@ -147,7 +149,10 @@
               <goal>integration-test</goal>
             </goals>
             <configuration>
-              <groups>alone &amp; ${distfs.includedTags}</groups>
+              <groups>alone &amp; (${distfs.includedTags})</groups>
+              <systemPropertyVariables>
+                <distfs.slice>${distfs.rotatingIntegrationTests}</distfs.slice>
+              </systemPropertyVariables>
               <reportsDirectory>${project.build.directory}/${distfs.reports}alone-reports</reportsDirectory>
             </configuration>
           </execution>
@@ -193,42 +198,17 @@
       </dependencies>
     </profile>
     <!--
-      The tests tagged `full` come after the others, two at a time: most run for a stated time or wait on
-      disks and kills.
+      The long forms come after the others, two at a time: most run for a stated time or wait on disks
+      and kills. The other tests tagged `full` run among the short ones: see LongTestFilter.
     -->
     <profile>
       <id>long-tests</id>
-      <properties>
-        <distfs.longTestParameters>
-          junit.jupiter.execution.timeout.testable.method.default=2 h
-          junit.jupiter.execution.timeout.threaddump.enabled=true
-          junit.jupiter.extensions.autodetection.enabled=true
-        </distfs.longTestParameters>
-      </properties>
       <build>
         <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-failsafe-plugin</artifactId>
             <executions>
-              <execution>
-                <id>rotating-tests</id>
-                <goals>
-                  <goal>integration-test</goal>
-                  <goal>verify</goal>
-                </goals>
-                <configuration>
-                  <test>${distfs.rotatingIntegrationTests}</test>
-                  <groups>full</groups>
-                  <excludedGroups>none</excludedGroups>
-                  <properties combine.self="override">
-                    <configurationParameters>${distfs.longTestParameters}</configurationParameters>
-                  </properties>
-                  <forkCount>2</forkCount>
-                  <reportsDirectory>${project.build.directory}/long-rotating-reports</reportsDirectory>
-                  <summaryFile>${project.build.directory}/long-rotating-reports/failsafe-summary.xml</summaryFile>
-                </configuration>
-              </execution>
               <execution>
                 <id>long-forms</id>
                 <goals>
@@ -243,7 +223,11 @@
                     <JAVA_HOME>${java.home}</JAVA_HOME>
                   </environmentVariables>
                   <properties combine.self="override">
-                    <configurationParameters>${distfs.longTestParameters}</configurationParameters>
+                    <configurationParameters>
+                      junit.jupiter.execution.timeout.testable.method.default=2 h
+                      junit.jupiter.execution.timeout.threaddump.enabled=true
+                      junit.jupiter.extensions.autodetection.enabled=true
+                    </configurationParameters>
                   </properties>
                   <forkCount>2</forkCount>
                   <reportsDirectory>${project.build.directory}/long-failsafe-reports</reportsDirectory>

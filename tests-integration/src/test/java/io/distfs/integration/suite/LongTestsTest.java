@@ -6,6 +6,7 @@ import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.distfs.integration.harness.Checkout;
+import io.distfs.integration.harness.LongTestFilter;
 import io.distfs.integration.harness.Shell;
 import java.io.IOException;
 import java.lang.reflect.AnnotatedElement;
@@ -32,6 +33,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.platform.commons.annotation.Testable;
 import org.junit.platform.commons.support.AnnotationSupport;
 import org.junit.platform.commons.support.HierarchyTraversalMode;
+import org.junit.platform.engine.discovery.ClassNameFilter;
+import org.junit.platform.engine.discovery.DiscoverySelectors;
+import org.junit.platform.engine.support.descriptor.MethodSource;
+import org.junit.platform.launcher.TestPlan;
+import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
+import org.junit.platform.launcher.core.LauncherFactory;
 
 /**
  * CI runs every test method: in each run, in a slice, or in a shorter form. Each run is {@code
@@ -109,6 +116,35 @@ final class LongTestsTest {
               ofShortForm.add(shortForm);
               assertThat(callsOf(longForm)).as(longForm).isNotEmpty().isSubsetOf(ofShortForm);
             });
+  }
+
+  @Test
+  void aSelectionAddsExactlyItsTestsToTheShortOnes() {
+    List<String> selection = listed("--extended");
+    List<String> expected = Stream.concat(SHORT.stream(), testsInSlices().stream()).toList();
+
+    assertThat(integrationTestsWith(String.join(",", selection)))
+        .hasSameElementsAs(expected.stream().filter(test -> test.contains("IT#")).toList());
+    assertThat(integrationTestsWith("none")).isNotEmpty().isSubsetOf(SHORT);
+  }
+
+  private static List<String> integrationTestsWith(String selection) {
+    TestPlan plan =
+        LauncherFactory.create()
+            .discover(
+                LauncherDiscoveryRequestBuilder.request()
+                    .selectors(DiscoverySelectors.selectPackage("io.distfs.integration"))
+                    .filters(
+                        ClassNameFilter.includeClassNamePatterns(".*IT"),
+                        new LongTestFilter(selection))
+                    .build());
+    return plan.getRoots().stream()
+        .flatMap(root -> plan.getDescendants(root).stream())
+        .flatMap(test -> test.getSource().stream())
+        .filter(MethodSource.class::isInstance)
+        .map(MethodSource.class::cast)
+        .map(method -> method.getJavaClass().getSimpleName() + "#" + method.getMethodName())
+        .toList();
   }
 
   /** By the long test. */
