@@ -78,7 +78,7 @@
     <!-- `-Dtest=Foo` reaches every module of the reactor; most of them do not have that test. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
-    <!-- Tests tagged `full` are the long forms: the profile long-tests runs a selection of them. -->
+    <!-- Tests tagged `full` are long: run-tests selects among them, with the profile long-tests. -->
     <distfs.excludedTags>full</distfs.excludedTags>
     <distfs.excludedIntegrationTags>${distfs.excludedTags}</distfs.excludedIntegrationTags>
     <!-- Which short integration tests run, and how their reports' directories begin: see run-tests. -->

@@ -17,7 +17,7 @@
     <distfs.testForks>2</distfs.testForks>
     <!--
       Processes that live for seconds spend a fifth of a run on compiling what they then hardly use.
-      The long forms run as shipped.
+      The long forms run with both compilers.
     -->
     <distfs.launcherOptions>-XX:TieredStopAtLevel=1</distfs.launcherOptions>
   </properties>
@@ -119,7 +119,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <jvm>${distfs.root}/scripts/test-jvm/bin/java</jvm>
-          <!-- The same on every machine. Backwards, the longest classes begin early. -->
+          <!-- The same on every machine. Backwards, the longest classes begin early, Kubernetes first. -->
           <runOrder>reversealphabetical</runOrder>
           <environmentVariables>
             <!-- Failsafe would derive it from the wrapper. -->

@@ -46,7 +46,7 @@ public final class TestMount implements AutoCloseable {
     return mount(List.of("setpriv", "--clear-groups", "--regid=" + group), folder, arguments);
   }
 
-  /** As {@link #of}, with the JVM's options as users have them. */
+  /** As {@link #of}, with both compilers, as users have them. */
   public static TestMount asShipped(TestCluster cluster, Path folder) {
     cluster.awaitLeader();
     return mount(

@@ -60,6 +60,7 @@ final class LongToolsIT {
 
   /** What an ordinary filesystem here does not pass either proves nothing. */
   @Test
+  @Tag("alone") // sync(2) waits for the paused mounts of other tests
   void stressNgPassesWhateverPassesOnTheLocalFilesystem() throws IOException {
     Path local = Files.createDirectory(folder.resolve("local"));
     String output =
@@ -173,11 +174,13 @@ final class LongToolsIT {
   }
 
   @Test
+  @Tag("alone") // calls sync(2)
   void bonnieWritesReadsAndSeeks() {
     inFolder("/usr/sbin/bonnie++ -d . -s 512M -r 256 -n 4:8192:0:4 -u root -q");
   }
 
   @Test
+  @Tag("alone") // calls sync(2)
   void fsMarkSyncsByEachMethod() {
     inFolder(
         """

@@ -48,7 +48,6 @@ abstract class KernelScenarios {
 
   @BeforeAll
   void mountTwice() throws IOException {
-    // This mount also leaves the class archive, with which those of the guest start sooner.
     try (TestMount onHost = TestMount.of(cluster, directory.resolve("host"))) {
       fsxDirectory = FsxMain.makeDirectoryWithQuota(onHost);
     }

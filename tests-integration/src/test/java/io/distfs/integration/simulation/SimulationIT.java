@@ -81,8 +81,7 @@ final class SimulationIT {
     assertPass(
         SHORT_MAX,
         Stream.concat(Stream.of(fresh + ".." + (fresh + SEEDS - 1)), scenarios.stream()).toList(),
-        SEEDS + SimulationMain.ORDERS * scenarios.size(),
-        SimulationJvm.BRIEF);
+        SEEDS + SimulationMain.ORDERS * scenarios.size());
   }
 
   /** In the opposite order, so that nothing may be left over from the run before. */

@@ -14,7 +14,7 @@ import java.util.List;
 record SimulationJvm(Path directory, List<String> options) {
   static final Path RESOURCES = Checkout.file("tests-integration/src/test/resources/simulation");
 
-  /** For runs of up to about a hundred seeds, which end before the optimizing compiler pays. */
+  /** For runs of up to about fifty seeds, which end before the optimizing compiler pays. */
   static final String BRIEF = "-XX:TieredStopAtLevel=1";
 
   SimulationJvm(Path directory) {

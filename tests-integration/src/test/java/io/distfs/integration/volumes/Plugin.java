@@ -1,4 +1,4 @@
-package io.distfs.integration.csi;
+package io.distfs.integration.volumes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

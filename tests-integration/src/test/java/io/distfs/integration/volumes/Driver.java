@@ -1,4 +1,4 @@
-package io.distfs.integration.csi;
+package io.distfs.integration.volumes;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.distfs.integration.faults.ClusterCheck;

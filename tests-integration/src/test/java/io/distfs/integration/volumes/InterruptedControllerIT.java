@@ -1,11 +1,11 @@
-package io.distfs.integration.csi;
+package io.distfs.integration.volumes;
 
-import static io.distfs.integration.csi.CsiClient.GIB;
-import static io.distfs.integration.csi.CsiClient.assertRefused;
-import static io.distfs.integration.csi.CsiClient.await;
-import static io.distfs.integration.csi.CsiClient.cloned;
-import static io.distfs.integration.csi.CsiClient.restored;
-import static io.distfs.integration.csi.CsiClient.volume;
+import static io.distfs.integration.volumes.CsiClient.GIB;
+import static io.distfs.integration.volumes.CsiClient.assertRefused;
+import static io.distfs.integration.volumes.CsiClient.await;
+import static io.distfs.integration.volumes.CsiClient.cloned;
+import static io.distfs.integration.volumes.CsiClient.restored;
+import static io.distfs.integration.volumes.CsiClient.volume;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.csi.proto.CreateVolumeResponse;
