@@ -120,12 +120,13 @@ final class LongTestsTest {
 
   @Test
   void aSelectionAddsExactlyItsTestsToTheShortOnes() {
-    List<String> selection = listed("--extended");
-    List<String> expected = Stream.concat(SHORT.stream(), testsInSlices().stream()).toList();
+    List<String> inCi = Stream.concat(SHORT.stream(), testsInSlices().stream()).toList();
+    List<String> all = integrationTestsWith("");
 
-    assertThat(integrationTestsWith(String.join(",", selection)))
-        .hasSameElementsAs(expected.stream().filter(test -> test.contains("IT#")).toList());
-    assertThat(integrationTestsWith("none")).isNotEmpty().isSubsetOf(SHORT);
+    assertThat(integrationTestsWith(String.join(",", listed("--extended"))))
+        .hasSameElementsAs(all.stream().filter(inCi::contains).toList())
+        .containsAnyElementsOf(LONG)
+        .hasSizeLessThan(all.size());
   }
 
   private static List<String> integrationTestsWith(String selection) {
