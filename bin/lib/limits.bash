@@ -5,9 +5,18 @@
 # shellcheck source=bin/lib/launch.bash
 source "$(dirname "${BASH_SOURCE[0]}")/launch.bash"
 
+# As prepare_launch, for that JVM.
+prepare_limits_launch() {
+  local used_jars
+  prepare_launch
+  # The JVM opens jars in order until it finds a class, so these come first.
+  printf -v used_jars '%s:' "$folder"/lib/{distfs,picocli,jackson,snakeyaml,commons-io,slf4j}-*.jar
+  class_path=$used_jars$class_path
+}
+
 # Becomes that JVM. DISTFS_JAVA_OPTS is not for it: an agent or a recording would run twice.
 exec_limits_jvm() { # server|mount ARGUMENT...
-  local name=distfs-$1 home folder class_path used_jars
+  local name=distfs-$1 home folder class_path cache
   # Every start waits for it, so it compiles little, verifies no class, and sets up no log.
   local -a options=(
     -Xmx64m -XX:CompressedClassSpaceSize=32m -XX:+UseSerialGC
@@ -17,12 +26,13 @@ exec_limits_jvm() { # server|mount ARGUMENT...
     '-Dpicocli.converters.excludes=java.(sql|time).*' -Dpicocli.disable.closures=true
     --enable-native-access=ALL-UNNAMED -Xlog:disable -XX:+DisplayVMOutputToStderr
   )
-  prepare_launch
-  # The JVM opens jars in order until it finds a class, so these come first.
-  printf -v used_jars '%s:' "$folder"/lib/{distfs,picocli,jackson,snakeyaml,commons-io,slf4j}-*.jar
+  prepare_limits_launch
+  if cache=$(usable_aot_cache distfs-limits "$folder" "$home"); then
+    options+=("-XX:AOTCache=$cache" -XX:+VerifySharedSpaces)
+  fi
   # The descriptors of a keeper hold the settings that the dead daemon ran with.
   [[ ${LISTEN_PID-} != "$$" ]] || export LISTEN_PID=$BASHPID
-  exec "$home/bin/java" "${options[@]}" -cp "$used_jars$class_path" "io.distfs.$1.command.${1^}Limits" "${@:2}"
+  exec "$home/bin/java" "${options[@]}" -cp "$class_path" "io.distfs.$1.command.${1^}Limits" "${@:2}"
 }
 
 # Sets `limits` to JVM options, which DISTFS_JAVA_OPTS overrides, and `malloc_arenas`. After a daemon's

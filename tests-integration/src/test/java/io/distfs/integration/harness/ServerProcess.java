@@ -54,7 +54,7 @@ public final class ServerProcess {
 
   /** A launcher of the version installed on its machine. */
   public String bin(String name) {
-    StartupCaches.prepare(launchers.apply("distfs-server"));
+    StartupCaches.prepare();
     return launchers.apply(name);
   }
 
