@@ -14,6 +14,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,10 +27,17 @@ final class NothingIsLostIT {
   private static final int SERVERS = 3;
 
   /**
-   * For each of the two sources: the large file alone then takes 5 s, so that status sees the
-   * repair.
+   * For each of the two sources, until status has seen the repair. The large file alone then takes
+   * over 20 s; on a busy machine, a call of status takes half of that.
    */
-  private static final int MEGABITS = 100;
+  private static final int MEGABITS = 24;
+
+  private static final Pattern RATE = Pattern.compile(" to copy at .*, about .* blocks have ");
+  private static final Predicate<String> WHOLE =
+      status ->
+          status.contains("3 alive of 3")
+              && status.contains("every block has its copies")
+              && !status.contains("joining");
 
   /** The machines: the first servers, those that replace them, those that mount. */
   private static final int FIRST_MOUNTING = 2 * SERVERS;
@@ -64,8 +73,9 @@ final class NothingIsLostIT {
           try (Throttle _ = Throttle.of(servers.getFirst().host(), MEGABITS);
               Throttle _ = Throttle.of(servers.getLast().host(), MEGABITS)) {
             servers.add(cluster.join(servers.getFirst(), SERVERS + round, "--replace", place));
-            told.addAll(statusUntilWhole(cluster, servers.getFirst()));
+            awaitStatus(cluster, servers.getFirst(), told, RATE.asPredicate().or(WHOLE));
           }
+          awaitStatus(cluster, servers.getFirst(), told, WHOLE);
         }
         both.forEach(Workloads::awaitProgress);
       }
@@ -78,7 +88,7 @@ final class NothingIsLostIT {
       onTwo.assertAllThere(fresh);
       String verified = cluster.distfs(servers.getFirst(), "verify");
       assertThat(verified.lines().filter(line -> line.contains("clean"))).hasSize(SERVERS);
-      assertThat(told).anyMatch(line -> line.matches(".* to copy at .*, about .* blocks have .*"));
+      assertThat(told).anyMatch(RATE.asPredicate());
     }
   }
 
@@ -90,19 +100,16 @@ final class NothingIsLostIT {
     return number;
   }
 
-  /** What {@code distfs status} said of copies meanwhile. */
-  private static List<String> statusUntilWhole(JoinedCluster cluster, Server asked) {
-    List<String> told = new ArrayList<>();
+  /** Adds to the list what {@code distfs status} says of copies meanwhile. */
+  private static void awaitStatus(
+      JoinedCluster cluster, Server asked, List<String> told, Predicate<String> wanted) {
     await()
         .atMost(REPAIR_MAX)
         .untilAsserted(
             () -> {
               String status = cluster.status(asked);
               status.lines().filter(line -> line.startsWith("copies")).forEach(told::add);
-              assertThat(status)
-                  .contains("3 alive of 3", "every block has its copies")
-                  .doesNotContain("joining");
+              assertThat(status).matches(wanted);
             });
-    return told;
   }
 }
