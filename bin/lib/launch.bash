@@ -180,6 +180,8 @@ launch() {
   if ((release < 26)); then options+=(-XX:-MergeStores); fi
   # Netty's events for the flight recorder would load the recorder at each start.
   options+=(-Dio.netty.jfr.enabled=false)
+  # Netty passes the TLS key through a key store in memory, whose 10,000 rounds of hashing protect nothing.
+  options+=(-Dkeystore.pkcs12.keyPbeIterationCount=1)
   # Protobuf would warn at each start of JRaft's old generated code, which parses only what servers send.
   options+=(-Dcom.google.protobuf.use_unsafe_pre22_gencode=true)
   # Buffers that leak are for the tests to find, which look at each; here it would cost a stack trace
