@@ -92,8 +92,8 @@
     <distfs.testForks>1</distfs.testForks>
     <!-- Most tests end before optimizing pays. The long form of run-tests sets 4, as shipped. -->
     <distfs.testCompilerLevel>1</distfs.testCompilerLevel>
-    <!-- Why not ReduceAllocationMerges: bin/lib/launch.bash. -->
-    <distfs.testJvm>-Xmx${distfs.testHeap} -XX:TieredStopAtLevel=${distfs.testCompilerLevel} -XX:+HeapDumpOnOutOfMemoryError -XX:HeapDumpPath="${project.build.directory}" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions -XX:-ReduceAllocationMerges</distfs.testJvm>
+    <!-- For ReduceAllocationMerges and the key store, see bin/lib/launch.bash. -->
+    <distfs.testJvm>-Xmx${distfs.testHeap} -XX:TieredStopAtLevel=${distfs.testCompilerLevel} -XX:+HeapDumpOnOutOfMemoryError -XX:HeapDumpPath="${project.build.directory}" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions -XX:-ReduceAllocationMerges -Dkeystore.pkcs12.keyPbeIterationCount=1</distfs.testJvm>
     <!-- What waits longer is stuck: it fails with a thread dump instead of holding up the run. -->
     <distfs.testTimeout>5 m</distfs.testTimeout>
     <distfs.integrationTestTimeout>15 m</distfs.integrationTestTimeout>
@@ -510,7 +510,8 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.7.0</version>
           <configuration>
-            <argLine>${distfs.testJvm} -Dio.netty.leakDetection.level=paranoid</argLine>
+            <!-- Every buffer is watched. A leak is reported with its allocation, not with each later use. -->
+            <argLine>${distfs.testJvm} -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0 -Dio.netty.leakDetection.trackClose=false</argLine>
             <excludedGroups>${distfs.excludedTags}</excludedGroups>
             <forkCount>${distfs.testForks}</forkCount>
             <systemPropertyVariables>

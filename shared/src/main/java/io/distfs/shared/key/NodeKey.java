@@ -114,7 +114,7 @@ public record NodeKey(KeyId id, PrivateKey key, X509Certificate certificate) {
               PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
       try {
         Path made = workshop.resolve("key.p12");
-        runKeytool(made);
+        runKeytool(made, "-validity", "36500");
         Files.setPosixFilePermissions(made, OWNER_ONLY);
         DurableFile.force(made);
         Files.createLink(file, made); // fails where another process was first
@@ -130,7 +130,7 @@ public record NodeKey(KeyId id, PrivateKey key, X509Certificate certificate) {
   }
 
   /** The JDK makes certificates by this program only; it is in every runtime. */
-  private static void runKeytool(Path file) throws IOException {
+  static void runKeytool(Path file, String... dates) throws IOException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
     command.addAll(ONE_ROUND);
@@ -146,14 +146,13 @@ public record NodeKey(KeyId id, PrivateKey key, X509Certificate certificate) {
             "secp256r1",
             "-dname",
             "CN=distfs",
-            "-validity",
-            "36500",
             "-storetype",
             "PKCS12",
             "-keystore",
             file.toString(),
             "-storepass",
             PASSWORD));
+    command.addAll(List.of(dates));
     Path output = file.resolveSibling("output");
     Process keytool =
         new ProcessBuilder(command)

@@ -1,13 +1,11 @@
 package io.distfs.shared.key;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
+import io.distfs.shared.file.DirectoryTree;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -31,41 +29,13 @@ public final class TestKeys {
     try {
       Path folder = Files.createTempDirectory("distfs-test-key");
       Path file = folder.resolve("key.p12");
-      List<String> command =
-          new ArrayList<>(
-              List.of(
-                  Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
-                  "-J-XX:TieredStopAtLevel=1",
-                  "-J-Dkeystore.pkcs12.keyPbeIterationCount=1",
-                  "-J-Dkeystore.pkcs12.certPbeIterationCount=1",
-                  "-J-Dkeystore.pkcs12.macIterationCount=1",
-                  "-genkeypair",
-                  "-alias",
-                  "distfs",
-                  "-keyalg",
-                  "EC",
-                  "-groupname",
-                  "secp256r1",
-                  "-dname",
-                  "CN=test",
-                  "-keystore",
-                  file.toString(),
-                  "-storepass",
-                  "distfs"));
-      command.addAll(List.of(dates));
-      Process keytool =
-          new ProcessBuilder(command)
-              .redirectErrorStream(true)
-              .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-              .start();
-      assertThat(keytool.waitFor()).isZero();
+      NodeKey.runKeytool(file, dates);
       Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
       NodeKey key = NodeKey.load(file);
-      Files.delete(file);
-      Files.delete(folder);
+      DirectoryTree.delete(folder);
       return key;
-    } catch (IOException | InterruptedException e) {
-      throw new IllegalStateException(e);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 }
