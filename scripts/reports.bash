@@ -11,6 +11,7 @@ remove_old_reports() {
 begin_reports() {
   mkdir -p "$root/target"
   touch "$root/target/reports-begin"
+  : >"$root/target/long-tests-run"
 }
 
 # Prints this run's reports.
@@ -120,14 +121,15 @@ without_reason() {
   done
 }
 
-# Prints those long tests of standard input (lines of long-tests.txt) that no report mentions, and fails if there
-# is one: Surefire is content with a selection that matches nothing.
+# Prints those long tests of standard input (lines of long-tests.txt) that have not run, and fails if there
+# is one: Surefire is content with a selection that matches nothing. The report of an integration test mixes
+# long and short tests, so LongTestRecord.java lists the long ones.
 report_unrun() {
   local results test unrun=0
-  results=$(test_results)
+  results=$(test_results | cut -f2 | grep -v '^[^#]*IT#'; cat "$root/target/long-tests-run")
   while read -r _ test _; do
     [[ $test == [A-Z]* ]] || continue
-    if ! grep -qE "^[a-z]+"$'\t'"[^#]*\.$test\b" <<<"$results"; then
+    if ! grep -qE "^[^#]*\.$test\b" <<<"$results"; then
       printf 'NOT RUN %s\n' "$test"
       unrun=1
     fi
