@@ -29,13 +29,14 @@ report_lint() {
 start_lint() {
   local test_log=$1
   shift
+  mkdir -p "$root/target"
   : >"$test_log"
   : >"$lint_log"
   # shellcheck disable=SC2016 # for the inner shell
   setsid nice -n 19 bash -c '
     [[ ! -w /proc/self/autogroup ]] || echo 19 >/proc/self/autogroup
-    # Not before the build has ended: two Mavens must not download the same file at once.
-    until grep -aqE "Running io.distfs.integration|^The slowest classes" "$0"; do
+    # The tests may first have to fetch Java and Maven.
+    until [[ -s $0 ]]; do
       kill -0 "$PPID" && sleep 1 || exit
     done
     exec "$@"' "$test_log" "$root/run-tests" --lint -- "$@" >/dev/null &

@@ -238,7 +238,7 @@ final class LongTestsTest {
     Shell.Output refused = Shell.run(Shell.LIMIT, command(options));
     assertThat(refused.status()).isEqualTo(1);
     assertThat(refused.text())
-        .startsWith("run-tests: --without wants s3, kubernetes, qemu or browser");
+        .startsWith("run-tests: --without wants s3, kubernetes, qemu, browser or lint");
   }
 
   @ParameterizedTest
