@@ -3,6 +3,7 @@ package io.distfs.server.block;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distfs.server.block.medium.BlockFileMedium;
 import io.distfs.server.block.medium.MappedDirectory;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
@@ -59,6 +60,17 @@ class BlockDirectoryTest {
     Path draft = Files.writeString(directory.resolve("00000003.draft"), "cut short");
     open().close();
     assertThat(draft).doesNotExist();
+  }
+
+  @Test
+  void messagesCallANewFileByItsPublishedName() {
+    try (MappedDirectory taken = MappedDirectory.take(directory, SampleBlocks.record(directory))) {
+      BlockFileMedium file = taken.create(7, FILE_BYTES);
+      taken.publish(7);
+      file.close();
+
+      assertThat(Path.of(file.name())).hasFileName("00000007.blk").exists();
+    }
   }
 
   @Test

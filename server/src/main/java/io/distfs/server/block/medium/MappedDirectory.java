@@ -240,7 +240,7 @@ public final class MappedDirectory implements BlockFileDirectory {
     }
     try {
       Preallocation.allocate(draft, bytes);
-      return MappedMedium.map(draft);
+      return MappedMedium.map(draft, path(number, "blk"));
     } catch (FsException e) {
       discard(number);
       throw e;

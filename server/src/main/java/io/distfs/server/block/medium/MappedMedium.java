@@ -28,8 +28,8 @@ final class MappedMedium implements BlockFileMedium {
   private final MemorySegment memory;
   private final @Nullable DirectIo direct;
 
-  private MappedMedium(Path path, RawFile file, Arena arena, MemorySegment memory) {
-    this.name = path.toString();
+  private MappedMedium(Path path, Path name, RawFile file, Arena arena, MemorySegment memory) {
+    this.name = name.toString();
     this.file = file;
     this.direct = DirectIo.open(path);
     this.arena = arena;
@@ -37,14 +37,19 @@ final class MappedMedium implements BlockFileMedium {
   }
 
   /** Maps a file whose bytes all have their place on disk. */
-  @SuppressWarnings("MustBeClosedChecker") // closed by close(), or here when mapping fails
   static MappedMedium map(Path path) {
+    return map(path, path);
+  }
+
+  /** As {@link #map(Path)}, for a file that is about to be renamed. */
+  @SuppressWarnings("MustBeClosedChecker") // closed by close(), or here when mapping fails
+  static MappedMedium map(Path path, Path name) {
     RawFile file = RawFile.open(path, 0);
     Arena arena = Arena.ofShared();
     try (FileChannel channel =
         FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
       MemorySegment memory = channel.map(FileChannel.MapMode.READ_WRITE, 0, channel.size(), arena);
-      return new MappedMedium(path, file, arena, memory);
+      return new MappedMedium(path, name, file, arena, memory);
     } catch (IOException e) {
       arena.close();
       file.close();
