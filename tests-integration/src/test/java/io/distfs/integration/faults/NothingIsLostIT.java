@@ -33,11 +33,6 @@ final class NothingIsLostIT {
   private static final int MEGABITS = 24;
 
   private static final Pattern RATE = Pattern.compile(" to copy at .*, about .* blocks have ");
-  private static final Predicate<String> WHOLE =
-      status ->
-          status.contains("3 alive of 3")
-              && status.contains("every block has its copies")
-              && !status.contains("joining");
 
   /** The machines: the first servers, those that replace them, those that mount. */
   private static final int FIRST_MOUNTING = 2 * SERVERS;
@@ -73,9 +68,10 @@ final class NothingIsLostIT {
           try (Throttle _ = Throttle.of(servers.getFirst().host(), MEGABITS);
               Throttle _ = Throttle.of(servers.getLast().host(), MEGABITS)) {
             servers.add(cluster.join(servers.getFirst(), SERVERS + round, "--replace", place));
-            awaitStatus(cluster, servers.getFirst(), told, RATE.asPredicate().or(WHOLE));
+            awaitStatus(
+                cluster, servers.getFirst(), told, RATE.asPredicate().or(NothingIsLostIT::isWhole));
           }
-          awaitStatus(cluster, servers.getFirst(), told, WHOLE);
+          awaitStatus(cluster, servers.getFirst(), told, NothingIsLostIT::isWhole);
         }
         both.forEach(Workloads::awaitProgress);
       }
@@ -98,6 +94,12 @@ final class NothingIsLostIT {
     server.process().kill();
     Shell.ok(List.of("rm", "-r", server.process().data().toString()));
     return number;
+  }
+
+  private static boolean isWhole(String status) {
+    return status.contains("3 alive of 3")
+        && status.contains("every block has its copies")
+        && !status.contains("joining");
   }
 
   /** Adds to the list what {@code distfs status} says of copies meanwhile. */

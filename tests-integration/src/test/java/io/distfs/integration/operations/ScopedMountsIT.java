@@ -245,6 +245,7 @@ final class ScopedMountsIT {
     List<String> java =
         List.of(
             System.getProperty("java.home") + "/bin/java",
+            "-XX:TieredStopAtLevel=1",
             "-cp",
             Checkout.file("target/distfs/lib") + "/*",
             program.toString(),
