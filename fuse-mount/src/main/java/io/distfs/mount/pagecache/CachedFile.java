@@ -115,7 +115,7 @@ final class CachedFile {
   }
 
   /** Whether the kernel's cached size is certain to be this. */
-  private boolean hasSize(long size) {
+  boolean hasSize(long size) {
     return !pages.mayExceedSize(size) && ask(ShortReads::sizeMax) <= size;
   }
 

@@ -153,7 +153,7 @@ public final class KernelFiles implements AutoCloseable {
       boolean isSame = policy.keepAtOpen(handle, attributes, vfs.takeLostPages(file));
       boolean keepsPages = isSame && leased.keepPages(file, attributes.size(), begun);
       if (!isSame && !isCreate) {
-        invalidateSize(file.inode(), opening);
+        invalidateSize(attributes, opening);
       }
       prepare(file, opening, keepsPages);
       boolean bypasses =
@@ -174,12 +174,15 @@ public final class KernelFiles implements AutoCloseable {
     }
   }
 
-  /** A file that another mount has extended would otherwise be cut where it ended before. */
-  private void invalidateSize(InodeId inode, CachedFiles.Opening opening) {
-    if (opening.earlier() != null) {
-      notifier.attributesChangedBeforeUse(inode);
-    } else {
-      notifier.attributesChanged(inode);
+  /**
+   * A file that another mount has extended would otherwise be cut where it ended before. An
+   * invalidation costs a GETATTR, so attributes stay that a lease covers and that have this size.
+   */
+  private void invalidateSize(Attributes attributes, CachedFiles.Opening opening) {
+    if (opening.earlier() == null) {
+      notifier.attributesChanged(attributes.inode());
+    } else if (!vfs.hasLeases() || !opening.file().hasSize(attributes.size())) {
+      notifier.attributesChangedBeforeUse(attributes.inode());
     }
   }
 

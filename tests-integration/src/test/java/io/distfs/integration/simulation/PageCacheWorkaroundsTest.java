@@ -124,6 +124,20 @@ class PageCacheWorkaroundsTest {
   }
 
   @Test
+  void anOpenKeepsAttributesThatHaveTheRightSize(SimulatedNetwork network) {
+    on(
+        Linux.V7_3,
+        network,
+        shared -> {
+          var _ = shared.kernel.vfs.getAttributes(shared.id); // recalls the creator's lease
+
+          KernelFile file = shared.open(O_RDONLY);
+
+          assertThat(file.inode.hasValidAttributes()).as("else a GETATTR follows").isTrue();
+        });
+  }
+
+  @Test
   void aRefusedWriteIsNotRead(SimulatedNetwork network) {
     on(
         Linux.V7_3,
