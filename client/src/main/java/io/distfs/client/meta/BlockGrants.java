@@ -135,12 +135,22 @@ final class BlockGrants {
   long beginRenewal(long nowNanos) {
     lock.lock();
     try {
-      ageUsedIds(nowNanos);
-      if (givenUp == 0 || nowNanos - renewalDueNanos < 0 || !inUse.isEmpty() || !ids.discard()) {
+      if (!isRenewalDue(nowNanos) || !ids.discard()) {
         return 0;
       }
       renewalDueNanos = nowNanos + RENEWAL_NANOS; // for another try
       return ids.peek();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Whether {@link #beginRenewal} has anything to do. */
+  boolean isRenewalDue(long nowNanos) {
+    lock.lock();
+    try {
+      ageUsedIds(nowNanos);
+      return givenUp != 0 && nowNanos - renewalDueNanos >= 0 && inUse.isEmpty();
     } finally {
       lock.unlock();
     }

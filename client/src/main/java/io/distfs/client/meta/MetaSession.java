@@ -415,8 +415,10 @@ public final class MetaSession implements ChangeJournal.Author {
    * a block, and one that missed or forgot its abandonment could not be drained. Does not block.
    */
   void renewBlockGrant() {
-    long end =
-        pipeline.lowestHeldBlock() == Long.MAX_VALUE ? blocks.beginRenewal(clock.nanos()) : 0;
+    // The second test scans all held changes under the pipeline's lock, which is too much per tick.
+    boolean isDue =
+        blocks.isRenewalDue(clock.nanos()) && pipeline.lowestHeldBlock() == Long.MAX_VALUE;
+    long end = isDue ? blocks.beginRenewal(clock.nanos()) : 0;
     if (end != 0) {
       refillInBackground(
           () -> {
