@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +36,9 @@ final class ClaimWalk {
   /** So many are worth a commit of their own before the next listing, though nobody waits. */
   private static final int EARLY_MIN = 128;
 
+  /** Removals claim far ahead, but a wrong recall costs other mounts their cached pages. */
+  private static final int REMOVALS_PER_RECALL = 4;
+
   private static final Logger LOG = LoggerFactory.getLogger(ClaimWalk.class);
 
   private final MetadataClient metadata;
@@ -43,6 +47,7 @@ final class ClaimWalk {
   private final TreeListings tree;
   private final Owner owner;
   private final int countMax;
+  private final AtomicInteger recallsLeft;
   private final Set<InodeId> entered = new HashSet<>();
   private final Map<InodeId, Batch> wanted = new ConcurrentHashMap<>();
 
@@ -51,8 +56,12 @@ final class ClaimWalk {
 
   /** Sends the claims, and knows where the program goes, which may change during the walk. */
   interface Owner {
-    /** Sends one claim, without waiting for its outcome. */
-    CompletableFuture<Outcome> send(List<InodeVersion> inodes);
+    /**
+     * Sends one claim, without waiting for its outcome.
+     *
+     * @param recallsLeft how many inodes it may take from other mounts' caches; counted down
+     */
+    CompletableFuture<Outcome> send(List<InodeVersion> inodes, AtomicInteger recallsLeft);
 
     /** Whether the program descends into subdirectories. */
     boolean isTree();
@@ -87,6 +96,7 @@ final class ClaimWalk {
     this.tree = new TreeListings(resolver, leases);
     this.owner = owner;
     this.countMax = countMax;
+    this.recallsLeft = new AtomicInteger(countMax / REMOVALS_PER_RECALL);
   }
 
   /** Begins with this directory or an entry of it, and waits for that claim. ETIMEDOUT. */
@@ -221,7 +231,7 @@ final class ClaimWalk {
   private void send() {
     Batch batch = gathering();
     if (!batch.inodes.isEmpty()) {
-      var outcome = owner.send(batch.inodes);
+      var outcome = owner.send(batch.inodes, recallsLeft);
       next = new Batch();
       var _ = outcome.whenComplete((_, thrown) -> batch.end(thrown));
     }

@@ -51,9 +51,6 @@ final class Claimer implements ClaimWalk.Owner {
   /** The caller waits, so a slow link gets fewer pages. */
   private static final Duration READING_MAX = Duration.ofSeconds(1);
 
-  /** Removals claim far ahead, but a wrong recall costs other mounts their cached pages. */
-  private static final int REMOVALS_PER_RECALL = 4;
-
   private final MetadataClient metadata;
   private final WriteBehind behind;
   private final WriteLeases leases;
@@ -67,9 +64,6 @@ final class Claimer implements ClaimWalk.Owner {
   private final UpdatePredictor updates = new UpdatePredictor();
   private final RandomOrderPredictor randomOrder = new RandomOrderPredictor();
   private volatile @Nullable ClaimWalk walk;
-
-  /** How many inodes the current claim may still take from other mounts' caches. */
-  private final AtomicInteger recallsLeft = new AtomicInteger();
 
   Claimer(MetadataClient metadata, WriteBehind behind, Resolver resolver, ClientClock clock) {
     this.metadata = metadata;
@@ -107,6 +101,12 @@ final class Claimer implements ClaimWalk.Owner {
     record(removals::end);
   }
 
+  /** A removal that fails needs no lease, but shows the pace and direction of the run. */
+  void refusedRemoval(InodeId parent, Attributes victim) {
+    boolean _ = predict(now -> removals.begin(parent, victim.inode(), victim.type(), now));
+    record(removals::end);
+  }
+
   private @Nullable InodeId firstUnleased(List<InodeId> inodes) {
     for (InodeId inode : inodes) {
       if (!leases.isHeld(inode)) {
@@ -125,7 +125,6 @@ final class Claimer implements ClaimWalk.Owner {
     Answer.Listing listing = resolver.list(parent, 0, Query.PAGE_MAX);
     if (listing.entries().stream().anyMatch(entry -> entry.inode().equals(victim.inode()))) {
       record(_ -> removals.claiming(parent, listing.parent()));
-      recallsLeft.set(count.getAsInt() / REMOVALS_PER_RECALL);
       ClaimWalk begun = new ClaimWalk(metadata, leases, resolver, this, count.getAsInt());
       begun.begin(leases.isHeld(victim.inode()) ? listing.directory() : victim, listing);
       walk = begun;
@@ -199,8 +198,8 @@ final class Claimer implements ClaimWalk.Owner {
     List<InodeId> inodes = wanted.stream().map(InodeVersion::inode).toList();
     record(_ -> updates.claiming(inodes));
     metadata.requireServers();
-    recallsLeft.set(wanted.size());
-    sendAndWait(wanted);
+    AtomicInteger recallsLeft = new AtomicInteger(wanted.size());
+    sendAndWait(wanted, recallsLeft);
     if (inodes.stream().noneMatch(leases::isHeld)) {
       record(updates::refused);
     } else if (wanted.size() - recallsLeft.get() > 1) {
@@ -222,8 +221,7 @@ final class Claimer implements ClaimWalk.Owner {
     metadata.requireServers();
     // All queries first: the leases of the first page would otherwise age meanwhile.
     List<InodeVersion> wanted = unleasedFiles(directory);
-    recallsLeft.set(0); // few of them may be changed
-    sendAndWait(wanted);
+    sendAndWait(wanted, new AtomicInteger()); // no recall: few of them may be changed
     List<InodeId> inodes = wanted.stream().map(InodeVersion::inode).toList();
     record(_ -> randomOrder.claimed(inodes));
   }
@@ -264,11 +262,11 @@ final class Claimer implements ClaimWalk.Owner {
     }
   }
 
-  private void sendAndWait(List<InodeVersion> inodes) {
+  private void sendAndWait(List<InodeVersion> inodes, AtomicInteger recallsLeft) {
     List<CompletableFuture<Outcome>> claims =
         inodes.stream()
             .gather(Gatherers.windowFixed(Mutation.Claim.INODES_MAX))
-            .map(this::send)
+            .map(batch -> send(batch, recallsLeft))
             .toList();
     for (CompletableFuture<Outcome> claim : claims) {
       Outcome _ = metadata.outcome(claim, "claim");
@@ -276,20 +274,22 @@ final class Claimer implements ClaimWalk.Owner {
   }
 
   @Override
-  public CompletableFuture<Outcome> send(List<InodeVersion> inodes) {
+  public CompletableFuture<Outcome> send(List<InodeVersion> inodes, AtomicInteger recallsLeft) {
     MetaSession session = metadata.session();
     return session
         .submit(new Mutation.Claim(inodes))
-        .thenCompose(outcome -> retryAfterRecall(session, inodes, outcome));
+        .thenCompose(outcome -> retryAfterRecall(session, inodes, outcome, recallsLeft));
   }
 
   /** A claim takes only free leases. Recalling the others together saves a recall per change. */
   private CompletableFuture<Outcome> retryAfterRecall(
-      MetaSession session, List<InodeVersion> claimed, Outcome outcome) {
+      MetaSession session, List<InodeVersion> claimed, Outcome outcome, AtomicInteger recallsLeft) {
     List<InodeVersion> refused = claimed.stream().filter(one -> !leases.has(one.inode())).toList();
     int allowed = recallsLeft.getAndUpdate(left -> Math.max(0, left - refused.size()));
     List<InodeVersion> wanted = refused.subList(0, Math.min(allowed, refused.size()));
-    return outcome.errno() == Errno.OK && wanted.size() > 1
+    // A caller waits for the first one, and its change would recall that anyway.
+    boolean isWorthIt = wanted.size() > 1 || wanted.contains(claimed.getFirst());
+    return outcome.errno() == Errno.OK && isWorthIt
         ? session.claimAfterRecall(new Mutation.Claim(wanted), outcome)
         : CompletableFuture.completedFuture(outcome);
   }

@@ -6,6 +6,7 @@ import io.distfs.client.file.FileServices;
 import io.distfs.client.file.OpenDescriptor;
 import io.distfs.client.file.OpenFiles;
 import io.distfs.rules.inode.Effect;
+import io.distfs.rules.inode.TakenName;
 import io.distfs.shared.error.Errno;
 import io.distfs.shared.error.FsException;
 import io.distfs.shared.fs.AccessListNames;
@@ -16,6 +17,7 @@ import io.distfs.shared.fs.FileName;
 import io.distfs.shared.fs.FileType;
 import io.distfs.shared.fs.NewMode;
 import io.distfs.shared.id.InodeId;
+import io.distfs.shared.id.SnapshotIds;
 import io.distfs.shared.libc.OpenFlags;
 import io.distfs.shared.message.LeasedKeepAlive;
 import io.distfs.shared.message.Mutation;
@@ -171,9 +173,43 @@ public final class NodeChanges {
     }
   }
 
-  /** unlink(2) or rmdir(2) of this entry. */
-  public void remove(InodeId parent, FileName name, Mutation removal) {
-    Effect _ = mutator.change(removal, () -> claimer.beforeRemoval(parent, name));
+  /** unlink(2). */
+  public void unlink(Mutation.Unlink unlink) {
+    Effect _ = mutator.change(unlink, () -> claimer.beforeRemoval(unlink.parent(), unlink.name()));
+  }
+
+  /** rmdir(2). */
+  public void removeDirectory(Mutation.RemoveDirectory rmdir) {
+    Effect _ =
+        mutator.change(
+            rmdir,
+            () -> {
+              refuseIfNotEmpty(rmdir);
+              claimer.beforeRemoval(rmdir.parent(), rmdir.name());
+            });
+  }
+
+  /**
+   * Node.js and git try rmdir to learn whether a directory is empty. A refusal by the servers would
+   * take a commit behind all dirty changes, and recall both directories from other mounts.
+   */
+  private void refuseIfNotEmpty(Mutation.RemoveDirectory rmdir) {
+    MetadataCache cache = resolver.cache();
+    Attributes victim = cache.target(rmdir.parent(), rmdir.name());
+    if (victim == null
+        || victim.type() != FileType.DIRECTORY
+        || SnapshotIds.isVirtual(victim.inode())
+        || !resolver.isKnownToHaveEntries(victim.inode())) {
+      return;
+    }
+    // Only now, because the listing may have waited while another mount renamed the directory.
+    Attributes parent = cache.known(rmdir.parent());
+    if (parent != null
+        && victim.equals(cache.target(rmdir.parent(), rmdir.name()))
+        && TakenName.isAllowed(parent, victim, rmdir.credentials())) {
+      claimer.refusedRemoval(rmdir.parent(), victim);
+      throw new FsException(Errno.ENOTEMPTY, "'" + rmdir.name() + "' in inode " + rmdir.parent());
+    }
   }
 
   /**

@@ -38,6 +38,7 @@ final class RemovalPredictor {
   private long runStartNanos;
   private long runNanos;
   private long lastNanos;
+  private long claimsSinceNanos;
   private @Nullable InodeId lastParent;
   private @Nullable Position lastClaimed;
 
@@ -56,6 +57,7 @@ final class RemovalPredictor {
       walked.clear();
     }
     runCount++;
+    claimsSinceNanos = nowNanos;
     runNanos = nowNanos - runStartNanos;
     if (type == FileType.DIRECTORY) {
       walked.remove(victim);
@@ -67,8 +69,13 @@ final class RemovalPredictor {
     return wantsParent;
   }
 
-  /** The removal's claims are over. The wait for them is no gap in the run. */
+  /**
+   * The removal's claims are over. The wait for them is no gap in the run, and does not slow its
+   * pace: small claims would otherwise keep the next ones small.
+   */
   void end(long nowNanos) {
+    runStartNanos += nowNanos - claimsSinceNanos;
+    claimsSinceNanos = nowNanos;
     lastNanos = nowNanos;
   }
 

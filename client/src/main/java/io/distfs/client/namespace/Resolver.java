@@ -173,6 +173,22 @@ public final class Resolver {
     return !next.entries().isEmpty();
   }
 
+  /** May send a query. Without leases, and for a removed directory, the result is false. */
+  boolean isKnownToHaveEntries(InodeId directory) {
+    if (!validity.isByLease() || cache.isEmpty(directory)) {
+      return false;
+    }
+    prefetcher.beforeListing(directory);
+    try {
+      return hasEntryAfter(directory, 0);
+    } catch (FsException e) {
+      if (e.errno() != Errno.ESTALE) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
   /** A page that waits for no writer of its files, and so may lack their attributes. */
   Answer.Listing pageOfNames(InodeId directory, long cookie) {
     Answer.Listing known = cache.names(directory, cookie, Query.PAGE_MAX);

@@ -281,13 +281,12 @@ final class DistfsVfs implements Vfs, PendingReads {
 
   @Override
   public void unlink(InodeId parent, FileName name, Credentials credentials) {
-    changes.remove(parent, name, new Mutation.Unlink(parent, name, metadata.mapped(credentials)));
+    changes.unlink(new Mutation.Unlink(parent, name, metadata.mapped(credentials)));
   }
 
   @Override
   public void removeDirectory(InodeId parent, FileName name, Credentials credentials) {
-    changes.remove(
-        parent, name, new Mutation.RemoveDirectory(parent, name, metadata.mapped(credentials)));
+    removeDirectory(new Mutation.RemoveDirectory(parent, name, metadata.mapped(credentials)));
   }
 
   @Override
@@ -295,8 +294,7 @@ final class DistfsVfs implements Vfs, PendingReads {
     long run = runs.removing(parent, process);
     arrivals.expect();
     Attributes before = cache.lastKnown(parent, name);
-    changes.remove(
-        parent, name, new Mutation.Unlink(parent, name, metadata.mapped(credentials), run));
+    changes.unlink(new Mutation.Unlink(parent, name, metadata.mapped(credentials), run));
     if (before != null && before.trashedLinks() > 0 && before.liveLinks() > 0) {
       undoKernelCount(before);
     }
@@ -317,9 +315,7 @@ final class DistfsVfs implements Vfs, PendingReads {
   public void removeDirectory(InodeId parent, FileName name, Credentials credentials, int process) {
     Attributes known = cache.lastKnown(parent, name);
     InodeId directory = (known != null ? known : resolver.lookup(parent, name)).inode();
-    changes.remove(
-        parent,
-        name,
+    removeDirectory(
         new Mutation.RemoveDirectory(
             parent,
             name,
@@ -328,6 +324,11 @@ final class DistfsVfs implements Vfs, PendingReads {
             runs.emptying(directory, process)));
     runs.removed(directory);
     arrivals.expect();
+  }
+
+  private void removeDirectory(Mutation.RemoveDirectory rmdir) {
+    metadata.requireWritable(); // takes precedence over an ENOTEMPTY from the cache
+    changes.removeDirectory(rmdir);
   }
 
   @Override

@@ -36,6 +36,17 @@ class ClaimPredictorsTest {
   }
 
   @Test
+  void waitsForClaimsDoNotSlowThePace() {
+    for (InodeId file : files(10)) {
+      boolean _ = removals.begin(PARENT, file, FileType.REGULAR, now);
+      now += 200 * MILLI;
+      removals.end(now);
+    }
+    remove(1, 1);
+    assertThat(removals.claimCount(false, now)).hasValue(16 * 11);
+  }
+
+  @Test
   void refusedParentDoesNotStopClaimsOfFiles() {
     remove(4, 1);
     removals.parentRefused(now);

@@ -1,8 +1,10 @@
 package io.distfs.client.vfs;
 
+import static io.distfs.client.vfs.TestClient.assertErrno;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distfs.client.fake.FakeCluster;
+import io.distfs.shared.error.Errno;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileName;
@@ -10,6 +12,7 @@ import io.distfs.shared.fs.FileType;
 import io.distfs.shared.fs.NewMode;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.message.Query;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.Test;
@@ -68,6 +71,36 @@ class TreeRemovalTest {
     assertThat(requests)
         .hasSizeLessThan(directories / 8)
         .anyMatch(request -> request.directories().size() > 1);
+  }
+
+  @Test
+  void refusalFollowsTheChangesOfAnotherMount() {
+    FileName name = FileName.of("d");
+    try (TestClient maker = new TestClient(cluster);
+        TestClient remover = new TestClient(cluster)) {
+      InodeId directory = maker.vfs.makeNode(InodeId.ROOT, name, DIRECTORY, 0, WHO).inode();
+      int _ = plant(maker.vfs, directory, new Shape(0, 1), 0);
+      Attributes _ = remover.vfs.lookup(InodeId.ROOT, name);
+      assertThat(remover.names(directory)).hasSize(1);
+      assertErrno(Errno.ENOTEMPTY, () -> remover.vfs.removeDirectory(InodeId.ROOT, name, WHO));
+
+      empty(maker, directory);
+      remover.vfs.removeDirectory(InodeId.ROOT, name, WHO);
+
+      assertThat(maker.names(InodeId.ROOT)).isEmpty();
+    }
+  }
+
+  @Test
+  void stickyBitIsCheckedBeforeTheEntries() {
+    NewMode sticky = NewMode.of(FileType.DIRECTORY.modeBits() | 01777);
+    Credentials stranger = new Credentials(1000, 1000, List.of());
+    try (TestClient client = new TestClient(cluster)) {
+      InodeId tmp = client.vfs.makeNode(InodeId.ROOT, FileName.of("tmp"), sticky, 0, WHO).inode();
+      int _ = plant(client.vfs, tmp, new Shape(1, 1), 1);
+
+      assertErrno(Errno.EPERM, () -> client.vfs.removeDirectory(tmp, FileName.of("d0"), stranger));
+    }
   }
 
   /** The entries of each directory. */

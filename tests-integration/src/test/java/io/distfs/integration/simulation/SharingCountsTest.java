@@ -1,6 +1,7 @@
 package io.distfs.integration.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distfs.client.vfs.Vfs;
 import io.distfs.server.assembly.ServerParts;
@@ -8,6 +9,7 @@ import io.distfs.shared.fs.AttributeChange;
 import io.distfs.shared.fs.Attributes;
 import io.distfs.shared.fs.Credentials;
 import io.distfs.shared.fs.FileName;
+import io.distfs.shared.fs.FileType;
 import io.distfs.shared.id.InodeId;
 import io.distfs.shared.transport.MessageKind;
 import java.nio.ByteBuffer;
@@ -419,6 +421,65 @@ class SharingCountsTest {
 
     assertThat(pair.recallRounds()).isLessThan(15);
     assertThat(pair.commits()).isLessThan(30);
+  }
+
+  @Test
+  void removingATreeAsNodeDoesTakesFewCommits(SimulatedNetwork network) {
+    Pair pair = new Pair(network);
+    int directories = pair.first.call(vfs -> plant(vfs, InodeId.ROOT, 3));
+    pair.settle();
+
+    pair.second.run(
+        vfs -> {
+          emptyByLevels(vfs, List.of(InodeId.ROOT));
+          vfs.syncAll();
+        });
+
+    assertThat(pair.commits()).isLessThan(directories / 5);
+    pair.first.run(
+        vfs -> assertThat(new SimulatedKernel(vfs, Duration.ZERO).list(InodeId.ROOT)).isEmpty());
+  }
+
+  /** Two files and six subdirectories in each directory. Returns the number of directories. */
+  private static int plant(Vfs vfs, InodeId top, int levels) {
+    for (String name : List.of("a", "b")) {
+      Attributes _ =
+          vfs.makeNode(top, FileName.of(name), SimulatedKernel.FILE, 0, Credentials.ROOT);
+    }
+    int count = 1;
+    for (int i = 0; i < 6 && levels > 0; i++) {
+      FileName name = FileName.of("d" + i);
+      Attributes below = vfs.makeNode(top, name, SimulatedKernel.DIRECTORY, 0, Credentials.ROOT);
+      count += plant(vfs, below.inode(), levels - 1);
+    }
+    return count;
+  }
+
+  /** As {@code npm ci}: breadth first, and with a first rmdir that fails. */
+  private static void emptyByLevels(Vfs vfs, List<InodeId> level) {
+    SimulatedKernel kernel = new SimulatedKernel(vfs, Duration.ZERO);
+    List<InodeId> below = new ArrayList<>();
+    List<Runnable> rmdirs = new ArrayList<>();
+    for (InodeId parent : level) {
+      kernel
+          .list(parent)
+          .forEach(
+              (name, entry) -> {
+                if (entry.type() == FileType.DIRECTORY) {
+                  Runnable rmdir =
+                      () -> vfs.removeDirectory(parent, FileName.of(name), Credentials.ROOT);
+                  assertThatThrownBy(rmdir::run).hasMessageContaining("ENOTEMPTY");
+                  rmdirs.add(rmdir);
+                  below.add(entry.inode());
+                } else {
+                  kernel.unlink(parent, name);
+                }
+              });
+    }
+    if (!below.isEmpty()) {
+      emptyByLevels(vfs, below);
+    }
+    rmdirs.forEach(Runnable::run);
   }
 
   @Test
