@@ -16,7 +16,7 @@ final class SharedDirectoryWorkload {
   private static final int FILE_BYTES = 4096;
 
   /** The rate has settled long before a slow filesystem has created all files. */
-  private static final long RUN_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
+  private static final long RUN_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
   private final byte[] content = new byte[FILE_BYTES];
   private final List<Path> mounts;

@@ -49,7 +49,7 @@ public final class Suite {
   /** How much each workload does. */
   public record Sizes(int bigMebibytes, int files, int appends, int seconds) {
     /** The figures of record. */
-    public static final Sizes FULL = new Sizes(1024, 4000, 500, 5);
+    public static final Sizes FULL = new Sizes(1024, 4000, 500, 3);
 
     /** A quick look. */
     public static final Sizes QUICK = new Sizes(128, 800, 60, 2);
