@@ -96,15 +96,17 @@ final class Claimer implements ClaimWalk.Owner {
       record(_ -> randomOrder.hit(inode));
     }
     if (unleased != null) {
-      claimForRemoval(parent, victim, unleased);
+      InodeId missing = unleased;
+      attempt(
+          () -> claimForRemoval(parent, victim, missing),
+          "inode " + inode + " is removed without a claim");
     }
     record(removals::end);
   }
 
-  /** A removal that fails needs no lease, but shows the pace and direction of the run. */
-  void refusedRemoval(InodeId parent, Attributes victim) {
-    boolean _ = predict(now -> removals.begin(parent, victim.inode(), victim.type(), now));
-    record(removals::end);
+  /** In place of {@link #beforeRemoval}, for a directory that has entries. */
+  void rmdirFailed(InodeId parent, InodeId directory) {
+    record(now -> removals.failed(parent, directory, now));
   }
 
   private @Nullable InodeId firstUnleased(List<InodeId> inodes) {

@@ -207,7 +207,7 @@ public final class NodeChanges {
     if (parent != null
         && victim.equals(cache.target(rmdir.parent(), rmdir.name()))
         && TakenName.isAllowed(parent, victim, rmdir.credentials())) {
-      claimer.refusedRemoval(rmdir.parent(), victim);
+      claimer.rmdirFailed(rmdir.parent(), victim.inode());
       throw new FsException(Errno.ENOTEMPTY, "'" + rmdir.name() + "' in inode " + rmdir.parent());
     }
   }

@@ -70,6 +70,16 @@ final class RemovalPredictor {
   }
 
   /**
+   * An rmdir has failed in the mount. It shows the run's pace and direction, but brings no lease.
+   */
+  void failed(InodeId parent, InodeId directory, long nowNanos) {
+    InodeId leased = lastParent;
+    boolean _ = begin(parent, directory, FileType.DIRECTORY, nowNanos);
+    lastParent = leased;
+    end(nowNanos);
+  }
+
+  /**
    * The removal's claims are over. The wait for them is no gap in the run, and does not slow its
    * pace: small claims would otherwise keep the next ones small.
    */

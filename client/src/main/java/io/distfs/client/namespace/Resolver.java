@@ -173,16 +173,16 @@ public final class Resolver {
     return !next.entries().isEmpty();
   }
 
-  /** May send a query. Without leases, and for a removed directory, the result is false. */
+  /** May list it. False without leases, and if it is removed or a mapped user may not list it. */
   boolean isKnownToHaveEntries(InodeId directory) {
     if (!validity.isByLease() || cache.isEmpty(directory)) {
       return false;
     }
     prefetcher.beforeListing(directory);
     try {
-      return hasEntryAfter(directory, 0);
+      return !pageOfNames(directory, 0).entries().isEmpty();
     } catch (FsException e) {
-      if (e.errno() != Errno.ESTALE) {
+      if (e.errno() == Errno.ETIMEDOUT) { // the removal would wait for a second deadline
         throw e;
       }
       return false;

@@ -47,6 +47,12 @@ class ClaimPredictorsTest {
   }
 
   @Test
+  void removalAfterAFailedOneStillWantsItsParent() {
+    removals.failed(PARENT, new InodeId(3), now);
+    assertThat(removals.begin(PARENT, new InodeId(4), FileType.REGULAR, now)).isTrue();
+  }
+
+  @Test
   void refusedParentDoesNotStopClaimsOfFiles() {
     remove(4, 1);
     removals.parentRefused(now);

@@ -31,6 +31,7 @@ import io.distfs.shared.maintenance.JobProgress;
 import io.distfs.shared.maintenance.Operation;
 import io.distfs.shared.message.Answer;
 import io.distfs.shared.message.AwaitRecall;
+import io.distfs.shared.message.Footprint;
 import io.distfs.shared.message.Mutation;
 import io.distfs.shared.message.Outcome;
 import io.distfs.shared.message.Query;
@@ -56,6 +57,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
@@ -71,6 +73,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ScopedKeysTest {
   private static final int FILES = 20;
   private static final int SMALL_BYTES = 5000;
+  private static final Credentials MAPPED = new Credentials(1000, 1000, List.of());
 
   @TempDir private Path directory;
 
@@ -424,6 +427,56 @@ class ScopedKeysTest {
             .hasSize(mode == 0100644 ? 1 : 0);
       }
     }
+  }
+
+  @Test
+  void aMappedUserRemovesAnEmptyDirectoryThatItMayNotList(SimulatedNetwork network) {
+    removeAsMappedUser(
+        network,
+        0777,
+        NewMode.of(040700),
+        (vfs, entry) -> vfs.removeDirectory(entry.directory(), entry.name(), MAPPED));
+  }
+
+  @Test
+  void aMappedUserUnlinksInADirectoryThatItMayNotList(SimulatedNetwork network) {
+    removeAsMappedUser(
+        network,
+        0733,
+        Homes.OPEN_FILE,
+        (vfs, entry) -> vfs.unlink(entry.directory(), entry.name(), MAPPED));
+  }
+
+  /** Removes so many of root's inodes from one of root's directories that the mount claims them. */
+  private void removeAsMappedUser(
+      SimulatedNetwork network,
+      int parentPermissions,
+      NewMode mode,
+      BiConsumer<Vfs, Footprint.Entry> removal) {
+    Rig rig = new Rig(network, "");
+    Host host = new Host("mapped");
+    ReachModel _ =
+        rig.confinement.enrol(host, new Scope(rig.own, Set.of(), new UserMapping.User(MAPPED)));
+    Vfs root = rig.homes.vfs;
+    NewMode parentMode = NewMode.of(040000 | parentPermissions);
+    InodeId parent =
+        root.makeNode(rig.own, FileName.of("drop"), parentMode, 0, Credentials.ROOT).inode();
+    List<FileName> names = IntStream.range(0, 8).mapToObj(i -> FileName.of("n" + i)).toList();
+    names.forEach(name -> root.makeNode(parent, name, mode, 0, Credentials.ROOT));
+    root.syncAll();
+
+    new CrowdMember(rig.cluster, host, CrowdMember.Type.MOUNT)
+        .run(
+            vfs -> {
+              Cluster.sleep(Duration.ofSeconds(3)); // until it gets leases
+              for (FileName name : names) {
+                Attributes _ = vfs.lookup(parent, name);
+                removal.accept(vfs, new Footprint.Entry(parent, name));
+              }
+              vfs.syncAll();
+            });
+
+    assertThat(new SimulatedKernel(root, Duration.ZERO).list(parent)).isEmpty();
   }
 
   @Test
