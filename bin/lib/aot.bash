@@ -28,10 +28,6 @@ usable_aot_cache() {
 }
 
 # For the training, and for runs with its cache. Machine code in a cache would depend on the processor that
-# trained it. A method whose profile is known need not wait as long as `staying` says to be optimised.
+# trained it.
 # shellcheck disable=SC2034 # for launch.bash and ./train
-aot_options=(
-  -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTStubCaching
-  -XX:Tier2InvokeNotifyFreqLog=9 -XX:Tier2BackedgeNotifyFreqLog=14
-  -XX:Tier4InvocationThreshold=1500 -XX:Tier4MinInvocationThreshold=300 -XX:Tier4CompileThreshold=5000
-)
+aot_options=(-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTStubCaching)

@@ -80,19 +80,6 @@ argument_lines() {
   done
 }
 
-# What the JDK does while a program starts and hardly ever after.
-start_only=(
-  'java.lang.Class::*' 'java.lang.ClassLoader::*' 'java.lang.classfile.*::*'
-  'java.lang.invoke.BootstrapMethodInvoker::*' 'java.lang.invoke.InvokerBytecodeGenerator*::*'
-  'java.lang.invoke.LambdaForm::*' 'java.lang.invoke.LambdaForm$Name::*'
-  'java.lang.invoke.LambdaFormEditor*::*' 'java.lang.invoke.MemberName*::*'
-  'java.lang.invoke.MethodHandles*::*' 'java.lang.invoke.MethodType*::*'
-  'java.io.DataInputStream::*' 'java.math.BigInteger::*'
-  'java.util.jar.*::*' 'java.util.zip.ZipCoder*::*' 'java.util.zip.ZipFile*::*'
-  'jdk.internal.classfile.*::*' 'jdk.internal.jimage.*::*' 'jdk.internal.loader.*::*'
-  'jdk.internal.util.ReferencedKeyMap::*' 'sun.invoke.*::*' 'sun.util.locale.*::*'
-)
-
 # What server and mount have in common. Huge pages, where the kernel gives them to who asks: under a
 # hypervisor each miss of the address cache costs twice (docs/internals/decisions/tuning.md). Regions so large
 # that a command of 512 KiB is an ordinary object: each would start a marking of the heap.
@@ -100,16 +87,6 @@ start_only=(
 staying=(-XX:+UseG1GC -XX:G1HeapRegionSize=4m -XX:+ExitOnOutOfMemoryError -XX:+UseTransparentHugePages)
 # An idle process returns memory to the system: a collection shrinks the heap, and malloc is trimmed.
 staying+=(-XX:G1PeriodicGCInterval=45000 -XX:TrimNativeHeapInterval=30000)
-# A process is young when its first work comes, and code that gathers a profile is slow. So methods leave
-# the interpreter after half the usual calls; they gather none for their first 2^17 calls; and it takes
-# three times the usual count to be optimised. With Tier3DelayOn=0 the second holds only while the optimising
-# compiler has a queue.
-staying+=(
-  -XX:Tier0InvokeNotifyFreqLog=6 -XX:Tier3InvocationThreshold=100 -XX:Tier3MinInvocationThreshold=50
-  -XX:Tier3DelayOn=0 -XX:Tier3DelayOff=0
-  -XX:Tier2InvokeNotifyFreqLog=17 -XX:Tier2BackedgeNotifyFreqLog=19
-  -XX:Tier4InvocationThreshold=15000 -XX:Tier4MinInvocationThreshold=1800 -XX:Tier4CompileThreshold=45000
-)
 
 # Prepares the environment for a JVM, and sets the caller's `home`, `folder` and `class_path`. Exits where
 # Java or the jars of program `name` are missing.
@@ -162,13 +139,6 @@ launch() {
   # RocksDB's library is mapped from here instead of being unpacked into /tmp at each start, where
   # a kill -9 would leave it.
   options+=("-Djava.library.path=$folder/native")
-  # What only a start does, loading classes and linking calls, is compiled late: to compile it in full took
-  # longer than it ever runs, a third to a half of all that was spent on compiling in the first ten seconds.
-  local methods
-  options+=(-XX:CompileCommand=quiet)
-  for methods in "${start_only[@]}"; do
-    options+=("-XX:CompileCommand=CompileThresholdScaling,$methods,10.0")
-  done
   # Less inlining: a third of the time spent on compiling, which a young process takes from its work.
   options+=(-XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6)
   # What the JVM's compiler is known to get wrong is left out:
