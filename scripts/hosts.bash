@@ -17,6 +17,13 @@ quietly_on_host() { # N COMMAND...
   on_host "$@" </dev/null &>output || die "${2##*/} failed on host $1: $(<output)"
 }
 
+await_exit() { # PID...
+  local process
+  for process in "$@"; do
+    timeout 300 tail --pid="$process" -s 0.2 -f /dev/null || die "process $process does not end"
+  done
+}
+
 create_hosts() {
   local host
   # The programs must find neither this machine's systemd nor its mounts.

@@ -17,9 +17,10 @@
     <distfs.testForks>2</distfs.testForks>
     <!--
       Processes that live for seconds spend a fifth of a run on compiling what they then hardly use.
-      The long forms run with both compilers.
+      The long forms run with both compilers. To move an AOT cache to a random address and to verify
+      its checksum takes a twentieth of a cluster's start; AotCacheIT runs without these options.
     -->
-    <distfs.launcherOptions>-XX:TieredStopAtLevel=1</distfs.launcherOptions>
+    <distfs.launcherOptions>-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0 -XX:-VerifySharedSpaces</distfs.launcherOptions>
   </properties>
 
   <dependencies>
