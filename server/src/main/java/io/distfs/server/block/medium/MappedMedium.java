@@ -22,6 +22,12 @@ import org.jspecify.annotations.Nullable;
  * in words only, and an interrupted thread closes it for all.
  */
 final class MappedMedium implements BlockFileMedium {
+  /**
+   * The tables of consecutive blocks are adjacent, so one wait for the device serves several. The
+   * size divides a huge page, so the read reaches no data that is written past the page cache.
+   */
+  static final int READ_AROUND_BYTES = 64 << 10;
+
   private final RawFile file;
   private final String name;
   private final Arena arena;
@@ -70,7 +76,11 @@ final class MappedMedium implements BlockFileMedium {
   @Override
   public void load(long offset, int bytes) throws IOException {
     long inPage = offset % RawFile.pageBytes();
-    MappedPages.load(memory.asSlice(offset - inPage, inPage + bytes));
+    long start = offset - offset % READ_AROUND_BYTES;
+    long end = Math.ceilDiv(offset + bytes, READ_AROUND_BYTES) * READ_AROUND_BYTES;
+    MappedPages.load(
+        memory.asSlice(offset - inPage, inPage + bytes),
+        memory.asSlice(start, Math.min(end, memory.byteSize()) - start));
   }
 
   @Override

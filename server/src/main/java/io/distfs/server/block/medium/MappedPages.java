@@ -21,11 +21,12 @@ final class MappedPages {
    * by page whatever is missing. Java's own way of it, a read of each page, is left for kernels
    * that do not know how.
    *
+   * @param around includes the range. The rest of it is requested too, but not awaited
    * @throws IOException when the device cannot read one of them
    * @throws InternalError the same, from older kernels
    */
-  static void load(MemorySegment range) throws IOException {
-    if (advise(range, MADV_WILLNEED) != 0) {
+  static void load(MemorySegment range, MemorySegment around) throws IOException {
+    if (advise(around, MADV_WILLNEED) != 0) {
       range.load();
       return;
     }

@@ -2,6 +2,7 @@ package io.distfs.server.block.medium;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
@@ -126,6 +127,17 @@ class MappedMediumTest {
       }
     }
     assertThat(medium.memory().asSlice(0, PAGE_BYTES).isLoaded()).isFalse();
+    medium.close();
+  }
+
+  @Test
+  void loadReadsTheNeighbouringTablesAndNoMore() throws IOException {
+    MappedMedium medium = MappedMedium.map(file());
+    long window = MappedMedium.READ_AROUND_BYTES;
+    medium.load(window + 5 * PAGE_BYTES + 64, 64);
+    await().until(medium.memory().asSlice(window, window)::isLoaded);
+    assertThat(medium.memory().asSlice(window - PAGE_BYTES, PAGE_BYTES).isLoaded()).isFalse();
+    assertThat(medium.memory().asSlice(2 * window, PAGE_BYTES).isLoaded()).isFalse();
     medium.close();
   }
 
